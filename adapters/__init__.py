@@ -1,1 +1,4 @@
-"""Platforms. They translate, never decide, and import neither commands nor storage."""
+"""Platform adapters, which translate between a platform and the engine.
+
+Adapters make no decisions, and import neither `commands` nor `storage`.
+"""

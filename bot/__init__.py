@@ -1,3 +1,3 @@
-"""The command engine: it knows no platform, no table and no feature."""
+"""The command engine, which is independent of platforms, database tables and features."""
 
 __version__ = "0.1.0"

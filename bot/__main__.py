@@ -1,4 +1,4 @@
-"""`python -m bot` is `convenor`."""
+"""The entry point for `python -m bot`, which is equivalent to the `convenor` command."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""The closed union of what a message is made of. Renderers `match` over it and end in `assert_never`.
+"""Blocks: the platform-neutral parts of a message.
 
-Every message has a complete plain-text form; pictures and colours only ever add to it.
+`Block` is a closed union. Renderers `match` on it and end with `assert_never`. Every message has a complete
+plain-text form; images and colours only add to it.
 """
 
 from __future__ import annotations
@@ -17,60 +18,63 @@ from bot.i18n import Bold, Code, LazyText, Text
 
 
 class PageArea(StrEnum):
-    """Where on a page a heading stands, with all that follows it until the next heading or divider."""
+    """The area of a web page that receives a heading and the blocks up to the next heading or divider."""
 
     BESIDE = "beside"
     VOTE = "vote"
-    """In a frame, to which the top of the page leads."""
+    """A framed section, to which the top of the page links."""
     FORM = "form"
-    """One button follows, about the thing on the page. Its form stands in its place where that is possible."""
+    """A section with one button about the page's entity. Where possible, its form is shown instead."""
 
 
 @frozen
 class Heading:
+    """A section heading. `area` positions the section on a web page."""
+
     text: LazyText
     area: PageArea | None = None
 
 
 @frozen
 class Paragraph:
+    """A paragraph of text."""
+
     text: LazyText
 
 
 @frozen
 class Footnote:
-    """Small print: one line that nobody has to read first.
-
-    `id` is the short id of what the message shows. It comes last here, and first in a console, where people
-    type it. `tone` is for a message that has no `State`, such as an open question.
-    """
+    """One line of small print."""
 
     text: LazyText
     id: str = ""
+    """The short id of the entity shown. It comes last, except in the console, where people need to type it."""
     tone: Tone | None = None
+    """The tone of a message that has no `StatusLine`, such as an open poll."""
 
 
 class Tone(StrEnum):
-    """How something stands, for a glance. The words of a state always say it, too."""
+    """A status category, shown as a colour and a symbol. The text always states the status as well."""
 
     OPEN = "open"
-    """An open question."""
+    """Still open, such as a poll that accepts votes."""
     DONE = "done"
-    """Passed, done, resolved."""
+    """Passed, done or resolved."""
     NOT = "not"
-    """It did not pass, or was set aside."""
+    """Rejected or set aside."""
     CARE = "care"
-    """Late, an open objection, an outcome to declare."""
+    """In need of attention: overdue, an open objection, or an outcome to be determined."""
     OVER = "over"
-    """No result, or cancelled."""
+    """Cancelled, or ended without a result."""
 
     @property
     def mark(self) -> str:
+        """The character that replaces the colour in plain text, or "" if there is none."""
         return _LOOKS[self][0]
 
     @property
     def colour(self) -> int:
-        """People who are colour-blind can tell the five apart."""
+        """The colour as 0xRRGGBB. People who are colour-blind can tell all five apart."""
         return _LOOKS[self][1]
 
 
@@ -85,75 +89,81 @@ _LOOKS: Final[Mapping[Tone, tuple[str, int]]] = {
 
 @frozen
 class StatusLine:
-    """The state of something: a word in bold with its punctuation, then the rest: "Passed.", "7 yes". Without a word,
-    the text says it all: "Closes tomorrow."."""
+    """A status: a bold label with its punctuation, followed by text, as in "**Passed.** 7 yes"."""
 
     word: LazyText | None
+    """None if the text says everything: "Closes tomorrow." """
     text: LazyText
     tone: Tone | None = None
-    """None: it is only a line that begins in bold."""
+    """None for a line that merely begins in bold."""
 
     @property
     def line(self) -> Text:
+        """The label and the text as one line."""
         if self.word is None:
             return Text("{text}", text=self.text)
         return Text("{word} {text}", word=Bold(self.word), text=self.text)
 
     @property
     def marked(self) -> Text:
-        """The same where no colour can be shown: "✓ Passed. 7 yes"."""
-        mark = self.tone.mark if self.tone else ""
-        return Text("{mark} {line}", mark=mark, line=self.line) if mark else self.line
+        """The line preceded by the tone's symbol, for output without colour: "✓ Passed. 7 yes"."""
+        symbol = self.tone.mark if self.tone else ""
+        return Text("{mark} {line}", mark=symbol, line=self.line) if symbol else self.line
 
 
 @frozen
 class FieldList:
-    """Short labelled facts: (label, value)."""
+    """A list of short facts, as `(label, value)` rows."""
 
     rows: tuple[tuple[LazyText, LazyText], ...]
 
 
 @frozen
 class Breakdown:
-    """How numbers are made up: `parts` are "yes" and "no", a row is "Government" with a number for each part.
-    With only one part, the block above says what is counted."""
+    """Counts by row and category, such as the votes of each stakeholder group."""
 
     parts: tuple[LazyText, ...]
+    """The categories, such as "yes" and "no". If there is only one, the preceding block says what is counted."""
     rows: tuple[tuple[LazyText, tuple[int, ...]], ...]
+    """For each row, a label such as "Government" and one count per category."""
     seats: tuple[int, ...] = ()
-    """For each row, how many there could have been: pages show who is missing."""
+    """For each row, the highest possible total. Web pages show the shortfall."""
     neutral: int = 0
-    """So many parts at the end count neither for nor against, such as abstentions."""
+    """The number of trailing categories that count neither for nor against, such as abstentions."""
 
 
 @frozen
 class Table:
+    """A table with one header row."""
+
     head: tuple[LazyText, ...]
     rows: tuple[tuple[LazyText, ...], ...]
     folds: bool = False
-    """Its cells are sentences. On a narrow page they stand below each other."""
+    """Whether the cells hold sentences, and are therefore stacked vertically on a narrow page."""
 
 
 @frozen
 class Quote:
-    """What somebody said, in their own words; `by` is who. `copied`: people want to copy it, so it is shown in a field
-    or in a block of code."""
+    """Text that a person wrote, quoted verbatim."""
 
     text: LazyText
     by: LazyText | None = None
     copied: bool = False
+    """Whether readers will want to copy it. It is then shown in a text field or a code block."""
 
 
 @frozen
 class Divider:
-    """A line between the blocks above and below."""
+    """A horizontal line between blocks."""
 
 
 LINK = "link"
-"""The path of a button that leads to a message."""
+"""The path of a button that links to a message instead of running a command."""
 
 
 class ButtonStyle(StrEnum):
+    """The visual emphasis of a button."""
+
     PLAIN = "plain"
     PRIMARY = "primary"
     DANGER = "danger"
@@ -161,10 +171,10 @@ class ButtonStyle(StrEnum):
 
 @frozen
 class Button:
-    """A command whose arguments are chosen. Missing required arguments open a form.
+    """A button that runs a command with preset arguments. A form asks for any that are missing.
 
-    `values` carry unique keys, never short ids: an old button must not act on a new thing. If the command
-    concerns a group, `group` is its id.
+    `values` identify entities by their unique keys and never by short ids, so that an old button cannot act
+    on a new entity. If the command concerns a group, the value `group` is its id.
     """
 
     label: LazyText
@@ -172,33 +182,38 @@ class Button:
     values: tuple[tuple[str, str], ...] = ()
     style: ButtonStyle = ButtonStyle.PLAIN
     about: LazyText | None = None
-    """What it is about, for people who hear the button alone: "Yes: Send the draft?"."""
+    """What the button refers to, for screen readers: "Yes: Send the draft?"."""
 
     @property
     def to(self) -> MessageRef | None:
-        """The message that it leads to, if it is a link and no command."""
+        """The message that the button links to, or None if it runs a command."""
         return MessageRef.parse(self.values[0][1]) if self.path == LINK else None
 
 
 def make_button(label: LazyText, path: str, group_id: int, **values: str) -> Button:
-    """A button about something in a group, which `values` name by its key. `window="yes"` opens the window of a command
-    that could do without it."""
+    """Make a button for a command in a group.
+
+    `values` are its arguments, with entities given by key. `window="yes"` opens the form even if no
+    argument is missing.
+    """
     return Button(label, path, (("group", str(group_id)), *values.items()))
 
 
 def link(label: LazyText, to: MessageRef) -> Button:
-    """A button that leads to a message on the same platform."""
+    """Make a button that links to a message on the same platform."""
     return Button(label, LINK, (("to", str(to)),))
 
 
 @frozen
 class ButtonRow:
+    """A row of buttons."""
+
     buttons: tuple[Button, ...]
 
 
 @frozen
 class Expandable:
-    """What only some want to read. Chats show the button, which asks for it; a page shows the blocks in place."""
+    """Optional detail. A chat shows the button that requests it, and a web page shows the blocks inline."""
 
     button: Button
     blocks: tuple[Block, ...]
@@ -206,47 +221,49 @@ class Expandable:
 
 @frozen
 class ListItem:
-    """One thing in a list on a page: its short id, what it says, which leads to its own page, and its state. In
-    chat it is one line. `at` is when it was asked, decided or given."""
+    """An entity in a list. On a web page its title links to the entity's page; in a chat it is one line."""
 
     id: str
     title: LazyText
     text: LazyText
+    """Its status or other details."""
     at: datetime
+    """When it was proposed, decided or assigned."""
     ended: datetime | None = None
-    """When it was over: feeds tell of that, too."""
+    """When it ended, which feeds report as well."""
     buttons: tuple[Button, ...] = ()
-    """What the reader can do with it at once. One that is `Style.PRIMARY` leads to its page."""
+    """Actions that the reader can take. A button with `ButtonStyle.PRIMARY` links to the entity's page."""
     kind: LazyText | None = None
-    """What a citation calls it: "Decision"."""
+    """Its type as a citation names it: "Decision"."""
     on: datetime | None = None
-    """The day that lists and citations name, where it is not `at`: that of a meeting."""
+    """The date for lists and citations if it differs from `created_at`, such as the day of a meeting."""
     address: str = ""
-    """Of its group, in a list that has things of several groups."""
+    """The web address of its group, in a list that spans several groups."""
     shown_by: Button | None = None
-    """Where its title leads, if it has no id."""
+    """The target of its title if it has no short id."""
 
     @property
     def line(self) -> Text:
+        """The short id, the title and the text as one line."""
         return Text("{id} {title} {text}", id=Code(self.id), title=self.title, text=self.text)
 
 
 @frozen
 class SelectOption:
-    """One of what a select offers. `about` is shown beside it where there is room, and stands elsewhere in the
-    message, too."""
+    """An option of a select menu."""
 
     label: LazyText
     value: str
     about: LazyText | None = None
+    """Shown beside the label where there is room. The message must also state it elsewhere."""
 
 
 @frozen
 class Select:
-    """A command with all arguments but one. The reader picks the missing one, `param`, from a menu.
+    """A select menu that runs a command. The user picks the one missing argument, `param`.
 
-    What is said of a button's values holds for those of its options, too. Up to `most` are picked together, and
-    given as a list is on a line, parted by `|`.
+    As with `Button`, values identify entities by key. Several picked options are joined with `|`, like a
+    typed list.
     """
 
     label: LazyText
@@ -256,16 +273,19 @@ class Select:
     options: tuple[SelectOption, ...]
     most: int = 1
     selected: str = ""
-    """The value of the option that the message shows. The row of buttons below the menu then acts on the selection:
-    each of them has this value for `param`. A chat redraws the message at each pick. A page submits both together."""
+    """The value of the option that the message shows.
+
+    The row of buttons below the menu then acts on the selection: each has this value for `param`. A chat
+    redraws the message after each pick, while a web page submits the pick and the button together.
+    """
 
     @property
     def asking(self) -> Button:
-        """A button that opens the form, for platforms without such menus."""
+        """A button that opens the command's form, for platforms without select menus."""
         return Button(self.label, self.path, self.values)
 
     def picking(self, option: SelectOption) -> Button:
-        """What picking this option does, as a button."""
+        """Make the button that has the same effect as picking an option."""
         return Button(option.label, self.path, (*self.values, (self.param, option.value)))
 
 
@@ -277,47 +297,57 @@ def make_select(
     options: Iterable[tuple[LazyText, str]],
     **values: str,
 ) -> Select:
-    """A menu about something in a group. Each option has its words, and what it gives to `param`."""
-    given = (("group", str(group_id)), *values.items())
-    return Select(label, path, given, param, tuple(SelectOption(*option) for option in options))
+    """Make a select menu for a command in a group, from `(label, value)` options for `param`."""
+    payload = (("group", str(group_id)), *values.items())
+    return Select(label, path, payload, param, tuple(SelectOption(*option) for option in options))
 
 
 Written = Heading | Paragraph | Footnote | StatusLine | FieldList | Breakdown | Table | Quote | Divider
-"""What is only read."""
+"""A block without controls."""
 InChat = Written | ButtonRow | Select
+"""A block that chats and terminals can show as it is."""
 Block = InChat | Expandable | ListItem
+"""Any part of a message."""
 
 
 def to_chat_blocks(blocks: Iterable[Block]) -> list[InChat]:
-    """The blocks as chats and terminals show them: of `Expandable` its button, in the row above it."""
-    shown: list[InChat] = []
+    """Convert blocks for a chat or a terminal.
+
+    A `ListItem` becomes a paragraph and a row of buttons. An `Expandable` is reduced to its button, which
+    joins the preceding row.
+    """
+    converted: list[InChat] = []
     row: tuple[Button, ...] = ()
     for block in blocks:
         if isinstance(block, Expandable):
             row = (*row, block.button)
             continue
         if row:
-            shown.append(ButtonRow(row))
+            converted.append(ButtonRow(row))
         row = block.buttons if isinstance(block, ButtonRow | ListItem) else ()
         if not isinstance(block, ButtonRow):
-            shown.append(Paragraph(block.line) if isinstance(block, ListItem) else block)
+            converted.append(Paragraph(block.line) if isinstance(block, ListItem) else block)
     if row:
-        shown.append(ButtonRow(row))
-    return shown
+        converted.append(ButtonRow(row))
+    return converted
 
 
 def tone_of(blocks: Iterable[Block]) -> Tone | None:
-    """How the thing stands that a message shows. None also for several things that stand differently."""
+    """Return the tone of a message, or None if its blocks have no tone or several different ones."""
     tones = {block.tone for block in blocks if isinstance(block, StatusLine | Footnote) and block.tone}
     return tones.pop() if len(tones) == 1 else None
 
 
 def disambiguate_labels(labels: Sequence[LazyText], write: Callable[[LazyText], str]) -> list[str]:
-    """The labels of what stands side by side, as `write` puts each into one line and cuts it. Those that read alike
-    then are numbered."""
-    shown = [write(label) for label in labels]
-    often = Counter(shown)
+    """Format labels that appear together, and number those that would look the same.
+
+    Args:
+        labels: The labels, in display order.
+        format_label: Converts a label to one line, truncated to the platform's limit.
+    """
+    lines = [write(label) for label in labels]
+    counts = Counter(lines)
     return [
-        write(Text("{number}. {label}", number=number, label=label)) if often[line] > 1 else line
-        for number, (label, line) in enumerate(zip(labels, shown, strict=True), 1)
+        write(Text("{number}. {label}", number=number, label=label)) if counts[line] > 1 else line
+        for number, (label, line) in enumerate(zip(labels, lines, strict=True), 1)
     ]

@@ -1,6 +1,6 @@
-"""What can go wrong: a person can mend a `CommandError`; a platform failed with a `GatewayError`.
+"""Exceptions: `CommandError` for what a user can correct, and `GatewayError` for a platform's failures.
 
-Anything else that is raised is our own fault, and is shown as one, with a reference.
+Any other exception that escapes a handler is a bug. It is logged, and the user gets a reference to quote.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from bot.i18n import LazyText, ShortDateTime, Text
 
 
 class ErrorCode(StrEnum):
-    """The kinds of refusal. **Fixed**: other programs read them from `convenor play --json`."""
+    """The category of an error. The values are stable, because programs read them from `convenor play --json`."""
 
     NOT_ALLOWED = "not_allowed"
     NOT_FOUND = "not_found"
@@ -31,19 +31,26 @@ class ErrorCode(StrEnum):
 
 @frozen
 class FieldError:
-    """What is wrong with one parameter; `field` is its name, or empty for the whole line."""
+    """A validation error in one argument."""
 
     field: str
+    """The name of the parameter, or "" if the error concerns the whole line."""
     text: LazyText
     answers: tuple[tuple[LazyText, str], ...] = ()
-    """What may be meant: the words on a button, and what one would type for the parameter. For the whole line, the
-    button does what was understood."""
+    """Possible corrections, as `(button label, value)`. For the whole line, the button runs it as understood."""
     edits: bool = False
-    """There is an **Edit** button beside these answers, since others are possible."""
+    """Whether an **Edit** button accompanies the suggestions, because other values are possible too."""
 
 
 class CommandError(Exception):
-    """The person can do something about it: what happened, and what to do next, best with a button."""
+    """An error that the user can act on. Raising it rolls the command back.
+
+    Args:
+        text: What is wrong, and what to do next.
+        code: The category of the error.
+        field_errors: The errors in individual arguments.
+        buttons: Ways to continue.
+    """
 
     def __init__(
         self,
@@ -60,13 +67,20 @@ class CommandError(Exception):
 
 
 def permission_denied(text: LazyText, *buttons: Button) -> CommandError:
+    """Make the error for a caller who is not allowed to do something."""
     return CommandError(text, ErrorCode.NOT_ALLOWED, buttons=buttons)
 
 
 class MembershipRequiredError(CommandError):
-    """Only members can do this. Whoever joins now does it by that, so it is kept. A secret is not, and nothing is kept
-    for longer than `until`, if that is later than tomorrow. `carries`: values of hidden parameters that are kept with
-    it."""
+    """The error for a non-member who uses a members' command. The command is saved, and runs if they join.
+
+    Args:
+        text: Why membership is needed.
+        *buttons: Ways to continue.
+        until: Keeps the saved command until this time, if that is later than a draft's usual expiry.
+        is_secret: Whether the command has a secret argument, which must not be stored.
+        hidden_values: Values of hidden parameters to save with the command.
+    """
 
     def __init__(
         self,
@@ -83,22 +97,24 @@ class MembershipRequiredError(CommandError):
 
 
 def not_found(text: LazyText, *buttons: Button) -> CommandError:
+    """Make the error for something that does not exist, or that the caller may not know of."""
     return CommandError(text, ErrorCode.NOT_FOUND, buttons=buttons)
 
 
 def invalid_argument(
     field: str, text: LazyText, *answers: tuple[LazyText, str], edits: bool = False
 ) -> CommandError:
-    """One parameter cannot be read or is out of bounds. `answers`: what may be meant, as for a `Fault`."""
+    """Make the error for an argument that is malformed or out of range. The parameters are those of `FieldError`."""
     return CommandError(text, ErrorCode.MALFORMED, (FieldError(field, text, answers, edits),))
 
 
 def past_date_error(field: str, at: datetime) -> CommandError:
-    """What is to come cannot be in the past."""
+    """Make the error for a date that must be in the future, but has passed."""
     return invalid_argument(field, Text("{at} has passed. Choose a later time.", at=ShortDateTime(at)))
 
 
 def no_such_day(typed: str) -> Text:
+    """Return the message for a date that does not exist, such as 30 February."""
     return Text("There is no “{day}” in the calendar. Choose another day.", day=typed)
 
 
@@ -106,8 +122,13 @@ _NOTHING: Final[Mapping[str, str]] = MappingProxyType({})
 
 
 class FormRequired(Exception):
-    """A handler raises it, before it writes, where its answer is a window: that of the command `path`, filled with
-    what is `given`, and showing the `errors`. Its own window also keeps what it was given itself."""
+    """The signal with which a handler answers with a form. It must be raised before the handler writes.
+
+    Args:
+        path: The command whose form opens. If it is the running command, its arguments are kept.
+        arguments: Values to fill in.
+        errors: Errors to show in the form.
+    """
 
     def __init__(
         self, path: str, given: Mapping[str, str] = _NOTHING, errors: tuple[FieldError, ...] = ()
@@ -119,7 +140,11 @@ class FormRequired(Exception):
 
 
 class NothingChanged(Exception):
-    """What a command asks for is so already. That is no fault, so `words` are its answer."""
+    """The signal that a command would change nothing. It becomes an ordinary reply instead of an error.
+
+    Args:
+        *lines: A description of the current state, shown after "Nothing was changed."
+    """
 
     def __init__(self, *words: LazyText) -> None:
         super().__init__()
@@ -127,15 +152,25 @@ class NothingChanged(Exception):
 
 
 def require_change(old: object, new: object, *as_it_is: LazyText) -> None:
-    """Each edit calls it before it writes. So one that changes nothing tells nobody, is not in the record, and leaves
-    **Undo** to the step before. Raises NothingChanged."""
+    """Check that an edit changes something. Every edit calls this before it writes.
+
+    An edit without effect therefore notifies nobody, adds no audit entry, and leaves **Undo** with the
+    previous command.
+
+    Raises:
+        NothingChanged: `old` equals `new`. The reply includes `current_state`.
+    """
     if old == new:
         raise NothingChanged(*as_it_is)
 
 
 class ParseError(ValueError):
-    """Raised by a grammar (`CustomParam.parse`) that can say what is wrong better than its hint. `answers`: what may be
-    meant, as for a `Fault`."""
+    """An error from `CustomParam.parse` whose message is more specific than the parameter's hint.
+
+    Args:
+        text: What is wrong with the input.
+        *suggestions: Possible corrections, as in `FieldError`.
+    """
 
     def __init__(self, text: LazyText, *answers: tuple[LazyText, str]) -> None:
         super().__init__(text)
@@ -143,56 +178,64 @@ class ParseError(ValueError):
 
 
 class DeliveryOutcome(StrEnum):
-    """What became of a message whose sending failed."""
+    """Whether a message may have arrived although the attempt to send it failed."""
 
     NOT_SENT = "not_sent"
     UNKNOWN = "unknown"
 
 
 class DeliveryFailure(StrEnum):
-    """Why a message cannot be said, where we know it for sure: those who can mend it are told in words."""
+    """A known reason why a message cannot be delivered. It is explained to those who can fix it."""
 
     SHUT_OUT = "shut out"
-    """We may not write in that channel."""
+    """The bot may not write in the channel."""
     LOCKED = "locked"
-    """Only few may write in that channel or post."""
+    """Writing in the channel or thread is restricted to a few people."""
     NO_CHANNEL = "no channel"
-    """There is no such channel any more."""
+    """The channel no longer exists."""
     ARCHIVED = "archived"
-    """That channel was put away: nobody writes there."""
+    """The channel is archived."""
     POSTS_ONLY = "posts only"
-    """That channel takes no messages, only threads."""
+    """The channel is a forum, which accepts threads but no messages."""
     DELETED = "deleted"
-    """It was said, and somebody deleted it."""
+    """The message was posted, and someone deleted it."""
     CLOSED = "closed"
-    """This person takes no private messages from us."""
+    """The recipient does not accept private messages from the bot."""
     NO_SHARED_SERVER = "no shared server"
-    """The bot cannot message this person at present. It may be the bot that was removed, so this is no refusal."""
+    """The bot shares no server with the recipient. The bot may have been removed, so this is not a refusal."""
     DOUBTFUL = "doubtful"
-    """Nobody can know whether it arrived, and it must not be said twice."""
+    """The message may have arrived, and must not be sent twice."""
     BLOCKED = "blocked"
-    """A filter of the community, such as AutoMod, does not allow these words."""
+    """A content filter, such as Discord's AutoMod, rejected the text."""
     UNFIT = "unfit"
-    """The platform does not take such a message. That is our fault."""
+    """The platform rejected the message as invalid, which indicates a bug."""
 
 
 HELD: Final = (DeliveryFailure.SHUT_OUT, DeliveryFailure.LOCKED, DeliveryFailure.ARCHIVED)
-"""Somebody may open such a channel again at any time, so its messages wait, and are tried now and then."""
+"""Failures that end when someone reopens the channel. Its messages are held and retried periodically."""
 
 
 def split_trouble(trouble: str) -> tuple[DeliveryFailure | None, str]:
-    """The hindrance and the platform's own words, from `GatewayError.trouble`."""
-    first, _, reason = trouble.partition(": ")
+    """Split a `GatewayError.failure_reason` into the known failure, if any, and the platform's own message."""
+    prefix, _, detail = trouble.partition(": ")
     try:
-        return DeliveryFailure(first), reason
+        return DeliveryFailure(prefix), detail
     except ValueError:
         return None, trouble
 
 
 class GatewayError(Exception):
-    """The platform failed. `retry_after`: seconds, if the platform said so. `permanent`: trying again cannot
-    help, as the channel is gone. `alone`: other messages to that channel need not wait. `away`: the platform
-    takes nothing now, and the message is not at fault."""
+    """A platform's failure to post, edit or delete a message.
+
+    Args:
+        message: The platform's error message, or a description for the log.
+        outcome: Whether the message may have arrived anyway.
+        retry_after: Seconds to wait, if the platform specified them.
+        permanent: Whether retrying cannot help, for example because the channel was deleted.
+        failure: The reason, if it is known.
+        is_isolated: Whether `retry_after` applies only to this message, and not to others in its channel.
+        is_outage: Whether the platform accepts nothing at present, whatever the message.
+    """
 
     def __init__(
         self,
@@ -215,7 +258,7 @@ class GatewayError(Exception):
 
     @property
     def trouble(self) -> str:
-        """What is stored with a message that was given up: the hindrance, the platform's own words, or both."""
+        """The text stored with a dead letter: the known failure, the platform's message, or both."""
         if self.hindrance in (DeliveryFailure.BLOCKED, DeliveryFailure.UNFIT):
             return f"{self.hindrance}: {self}"
         return self.hindrance or str(self)

@@ -1,4 +1,4 @@
-"""Values: dataclasses that nothing changes."""
+"""The dataclass decorator for immutable values."""
 
 from __future__ import annotations
 
@@ -21,13 +21,16 @@ def frozen(*, kw_only: bool = False, order: bool = False) -> Callable[[type[Valu
 def frozen(
     cls: type[Value] | None = None, /, *, kw_only: bool = False, order: bool = False
 ) -> type[Value] | Callable[[type[Value]], type[Value]]:
-    """A frozen dataclass with slots. Only the type checker refuses to change a generic one: `Feature[Session](…)`
-    sets an attribute, and Python 3.11 fails at that in a class that is frozen and has slots."""
+    """Make a class a frozen dataclass with slots.
 
-    def make(cls: type[Value]) -> type[Value]:
+    A generic class is frozen only for the type checker. `Feature[UnitOfWork](...)` sets an attribute on the
+    new instance, which fails on Python 3.11 if the class is frozen and has slots.
+    """
+
+    def decorate(cls: type[Value]) -> type[Value]:
         is_generic = Generic in cls.__mro__
         return dataclass(
             frozen=not is_generic, unsafe_hash=is_generic, slots=True, kw_only=kw_only, order=order
         )(cls)
 
-    return make if cls is None else make(cls)
+    return decorate if cls is None else decorate(cls)

@@ -1,8 +1,7 @@
-"""The settings: environment, `.env` and `convenor.toml`, in this order.
+"""Configuration from the environment, `.env` and `convenor.toml`, in that order of precedence.
 
-Their names are **fixed**: operators have them in their files.
-
-All faults are reported together, each with its variable and what to write. Secrets are never shown.
+The names are stable, because operators have them in their files. All errors are reported together, each
+with its variable and a remedy. Secrets are never shown.
 """
 
 from __future__ import annotations
@@ -35,22 +34,26 @@ DATABASE = "sqlite:///convenor.db"
 ENV_FILE = ".env"
 TOML_FILE = "convenor.toml"
 _ALIKE = 0.93
-"""If a variable is so similar to one of ours, it is a slip."""
+"""How closely an unknown variable must resemble a setting to be reported as a typo, from 0 to 1 (difflib)."""
 
 
 class BadSettings(Exception):
-    """The settings are wrong. Each fault is a text for the operator."""
+    """The error for invalid settings. `errors` has one message for the operator per problem."""
 
     def __init__(self, faults: list[str]) -> None:
         super().__init__("\n".join(faults))
         self.faults = faults
 
 
-# What may be written
+# Parsers for single values
 
 
 def database_url(written: object) -> str:
-    """The address of a database. Raises ValueError."""
+    """Validate the URL of an SQLite file or a PostgreSQL database.
+
+    Raises:
+        ValueError: It is any other URL, or names an in-memory database.
+    """
     url = _text(written)
     if url.startswith("sqlite:///") and (file := url.removeprefix("sqlite:///").partition("?")[0]):
         if file == ":memory:":
@@ -74,28 +77,28 @@ def _token(written: object) -> str:
 
 
 def _like(pattern: str, advice: str) -> Callable[[object], str]:
-    """Reads a text of this form. Else `advice` says what to write."""
+    """Make a parser for text that matches a pattern. `message` is the error for anything else."""
 
-    def read(written: object) -> str:
-        if not re.fullmatch(pattern, text := _text(written)):
+    def parse(value: object) -> str:
+        if not re.fullmatch(pattern, text := _text(value)):
             raise ValueError(advice)
         return text
 
-    return read
+    return parse
 
 
 def _of_platform(kind: str, other: str, page: str) -> Callable[[object], str]:
-    """Reads a token. Tokens that begin with `other` are refused: they are easily confused."""
+    """Make a parser for a platform's token. It rejects `wrong_prefix`, which marks an easily confused token."""
 
-    def read(written: object) -> str:
-        text = _token(written)
+    def parse(value: object) -> str:
+        text = _token(value)
         if not text.isascii():
             raise ValueError(f"the dots stand for your own token: copy {kind} from {page}")
         if other and text.startswith(other):
             raise ValueError(f"this begins with {other} and is another token: copy {kind} from {page}")
         return text
 
-    return read
+    return parse
 
 
 def _port(written: object) -> int:
@@ -106,22 +109,22 @@ def _port(written: object) -> int:
 
 
 def _address(*schemes: str) -> Callable[[object], str]:
-    def read(written: object) -> str:
-        url = _token(written)
+    def parse(value: object) -> str:
+        url = _token(value)
         try:
             parts = urlsplit(url)
-            fits = parts.scheme in schemes and bool(parts.hostname) and parts.port != 0
+            is_valid = parts.scheme in schemes and bool(parts.hostname) and parts.port != 0
         except ValueError:
-            fits = False
-        if not fits and "@" in url and url.partition("://")[0] in schemes:
+            is_valid = False
+        if not is_valid and "@" in url and url.partition("://")[0] in schemes:
             raise ValueError("check host and port. In a password, write %23 for #, %2F for / and %3F for ?")
-        if not fits:
+        if not is_valid:
             raise ValueError(
-                f"write an address that begins with {' or '.join(f'{one}://' for one in schemes)}"
+                f"write an address that begins with {' or '.join(f'{scheme}://' for scheme in schemes)}"
             )
         return url.rstrip("/")
 
-    return read
+    return parse
 
 
 def _proxy(written: object) -> str:
@@ -135,15 +138,15 @@ def _proxy(written: object) -> str:
 
 def _networks(written: object) -> Networks:
     try:
-        return tuple(ip_network(each, strict=False) for each in re.split(r"[\s,]+", _text(written)))
+        return tuple(ip_network(network, strict=False) for network in re.split(r"[\s,]+", _text(written)))
     except ValueError:
         raise ValueError("write IP addresses or networks, with commas: 10.0.0.5, 192.168.0.0/16") from None
 
 
 def _long_time(written: object) -> timedelta:
-    """A year is never shorter here than in the calendar, and neither is a month."""
-    found = re.fullmatch(r"([0-9]{1,4}) ?(day|month|year)s?", _text(written).lower())
-    days = int(found[1]) * {"day": 1, "month": 31, "year": 366}[found[2]] if found else 0
+    """Parse a period such as "18 months". Months and years have their longest calendar length."""
+    match = re.fullmatch(r"([0-9]{1,4}) ?(day|month|year)s?", _text(written).lower())
+    days = int(match[1]) * {"day": 1, "month": 31, "year": 366}[match[2]] if match else 0
     if not 30 <= days <= 36_600:
         raise ValueError("write a time from 30 days to 100 years, as in 2 years or 18 months")
     return timedelta(days=days)
@@ -187,11 +190,11 @@ _READ: Mapping[str, Callable[[object], object]] = {
     "discord_api_url": _WEB,
     "discord_gateway_url": _address("ws", "wss"),
 }
-"""How each setting is read. The others are one line of text."""
+"""The parser for each field. Fields that are not listed are one line of text."""
 
 
 class Settings(BaseSettings):
-    """All settings. None: not set."""
+    """The application's settings. None means that a setting is absent."""
 
     model_config = SettingsConfigDict(
         frozen=True,
@@ -202,31 +205,33 @@ class Settings(BaseSettings):
     )
 
     database_url: SecretStr = Field(SecretStr(DATABASE), validation_alias="CONVENOR_DATABASE_URL")
-    """It may hold a password."""
+    """A secret, because it may contain a password."""
     web_host: str = Field("127.0.0.1", validation_alias="CONVENOR_WEB_HOST")
     web_port: int = Field(8321, validation_alias="CONVENOR_WEB_PORT")
     web_url: str | None = Field(None, validation_alias="CONVENOR_WEB_URL")
-    """Our public address."""
+    """The public base URL of the web pages."""
     operator: str | None = Field(None, validation_alias="CONVENOR_OPERATOR")
-    """Who runs this server, for people who read its pages."""
+    """The name of the server's operator, shown on its pages."""
     start: str = Field("members", validation_alias="CONVENOR_START")
-    """Who can start a group in the browser: members of any group here, everybody with an e-mail address, or nobody."""
+    """Who may create a group in the browser: "members" of any group, "everybody" with an email address, or
+    "nobody".
+    """
     alert_url: SecretStr | None = Field(None, validation_alias="CONVENOR_ALERT_URL")
     secret_key: SecretStr | None = Field(None, validation_alias="CONVENOR_SECRET_KEY")
     trusted_proxy: str | None = Field(None, validation_alias="CONVENOR_TRUSTED_PROXY")
-    """We believe its `X-Forwarded-For`. It may be a network: containers get another address at each start."""
+    """The proxy whose `X-Forwarded-For` is trusted. It may be a network, because containers change address."""
     metrics_token: SecretStr | None = Field(None, validation_alias="CONVENOR_METRICS_TOKEN")
     forget: timedelta | None = Field(None, validation_alias="CONVENOR_FORGET")
-    """Who has been in no group for so long is warned, and then erased."""
+    """The retention period. A person who has been in no group for this long is warned and then erased."""
     webhook_networks: Annotated[Networks | None, NoDecode] = Field(
         None, validation_alias="CONVENOR_WEBHOOK_NETWORKS"
     )
-    """Private networks to which webhooks may go."""
+    """The private networks that webhooks may be sent to."""
     smtp_url: SecretStr | None = Field(None, validation_alias="CONVENOR_SMTP_URL")
-    """The mail server. It may hold a password."""
+    """The SMTP server. A secret, because it may contain a password."""
     mail_from: str | None = Field(None, validation_alias="CONVENOR_MAIL_FROM")
     imap_url: SecretStr | None = Field(None, validation_alias="CONVENOR_IMAP_URL")
-    """The mailbox in which answers to our e-mails arrive."""
+    """The mailbox that receives replies to the bot's emails."""
 
     slack_bot_token: SecretStr | None = Field(None, validation_alias="SLACK_BOT_TOKEN")
     slack_app_token: SecretStr | None = Field(None, validation_alias="SLACK_APP_TOKEN")
@@ -247,39 +252,39 @@ class Settings(BaseSettings):
 
     @property
     def platforms(self) -> Mapping[str, str]:
-        """The configured platforms, with the variable that switches each on."""
-        given = self._given
+        """The configured platforms, each with the variable that enables it."""
+        present = self._given
         return {
             platform: names[0]
-            for platform, (signs, _) in _BELONG.items()
-            if (names := [name for name in signs if name in given])
+            for platform, (switches, _) in _BELONG.items()
+            if (names := [name for name in switches if name in present])
         }
 
     @property
     def halves(self) -> tuple[str, ...]:
-        """Tells the operator about settings that do nothing, since others are missing."""
-        served, given = self.platforms, self._given
-        halves = tuple(
-            f"{beside} is set, but {token} is not, so {platform} is not served. Set {token}, or remove {beside}."
-            for platform, ((token, *_), besides) in _BELONG.items()
-            if platform not in served
-            for beside in besides
-            if beside in given
+        """Messages for the operator about settings that have no effect because another one is missing."""
+        enabled, present = self.platforms, self._given
+        unused = tuple(
+            f"{dependent} is set, but {token} is not, so {platform} is not served. Set {token}, or remove {dependent}."
+            for platform, ((token, *_), dependents) in _BELONG.items()
+            if platform not in enabled
+            for dependent in dependents
+            if dependent in present
         )
-        return halves + tuple(
-            f"CONVENOR_SMTP_URL is set, but {name} is not, so {trouble}. Set {name}."
-            for name, trouble in _MAIL_NEEDS.items()
-            if self.smtp_url and name not in given
+        return unused + tuple(
+            f"CONVENOR_SMTP_URL is set, but {name} is not, so {consequence}. Set {name}."
+            for name, consequence in _MAIL_NEEDS.items()
+            if self.smtp_url and name not in present
         )
 
     @property
     def mails(self) -> bool:
-        """Whether we can send e-mail. Addresses are kept encrypted, so it needs the key."""
+        """Whether email can be sent. This needs the secret key, because addresses are stored encrypted."""
         return None not in (self.smtp_url, self.mail_from, self.secret_key)
 
     @property
     def reads_mail(self) -> bool:
-        """Whether people can answer our e-mails."""
+        """Whether people can reply to the bot's emails."""
         return self.mails and self.imap_url is not None
 
     @property
@@ -295,6 +300,7 @@ class Settings(BaseSettings):
         dotenv_settings: PydanticBaseSettingsSource,
         file_secret_settings: PydanticBaseSettingsSource,
     ) -> tuple[PydanticBaseSettingsSource, ...]:
+        """Give the environment precedence over the values that `read_settings` passes in from files."""
         return (env_settings, init_settings)
 
 
@@ -303,7 +309,7 @@ _MAIL_NEEDS = {
     "CONVENOR_SECRET_KEY": "nobody can join or vote by e-mail",
     "CONVENOR_WEB_URL": "no invitation leaves",
 }
-"""What does not work without it, if there is a mail server."""
+"""The variables that an SMTP server needs, each with the consequence of omitting it."""
 _BELONG = {
     "Slack": (
         ("SLACK_BOT_TOKEN", "SLACK_CLIENT_ID"),
@@ -312,61 +318,65 @@ _BELONG = {
     "Discord": (("DISCORD_TOKEN",), ("DISCORD_PUBLIC_KEY",)),
     "e-mail": (("CONVENOR_SMTP_URL",), ("CONVENOR_MAIL_FROM", "CONVENOR_IMAP_URL")),
 }
-"""For each platform: the settings that switch it on, and those that are useless without them."""
+"""For each platform: the variables that enable it, and those that have no effect without them."""
 
 NAMES = {str(field.validation_alias): name for name, field in Settings.model_fields.items()}
-"""Fields by environment variable."""
+"""The name of the `Settings` field for each environment variable."""
 
 
 def read_settings(folder: Path | None = None) -> Settings:
-    """Reads the environment, and the files in `folder` (here, if None). Raises BadSettings."""
+    """Load the settings from the environment and the files in `folder`, by default the working directory.
+
+    Raises:
+        InvalidSettingsError: A file is unreadable, a value is invalid, or a name is misspelt.
+    """
     folder = folder or Path()
-    written, faults = _from_toml(folder / TOML_FILE)
-    beside, unread = _from_env_file(folder / ENV_FILE)
-    faults += [*unread, *_slips(os.environ, "the environment")]
+    toml_values, errors = _from_toml(folder / TOML_FILE)
+    env_values, env_errors = _from_env_file(folder / ENV_FILE)
+    errors += [*env_errors, *_slips(os.environ, "the environment")]
     try:
-        settings = Settings(**{**written, **beside})
+        settings = Settings(**{**toml_values, **env_values})
     except ValidationError as invalid:
-        faults += [f"{fault['loc'][0]}: {fault['ctx']['error']}." for fault in invalid.errors()]
-        raise BadSettings(faults) from None
-    if faults:
-        raise BadSettings(faults)
+        errors += [f"{error['loc'][0]}: {error['ctx']['error']}." for error in invalid.errors()]
+        raise BadSettings(errors) from None
+    if errors:
+        raise BadSettings(errors)
     return settings
 
 
 def _from_env_file(file: Path) -> tuple[dict[str, Any], list[str]]:
-    """Values by environment variable, and faults."""
+    """Return the file's values by variable name, and the error messages."""
     try:
-        if broken := _broken_lines(file):
-            return {}, broken
-        written = {
+        if errors := _broken_lines(file):
+            return {}, errors
+        variables = {
             name.upper(): value for name, value in DotEnvSettingsSource(Settings, file).env_vars.items()
         }
     except (OSError, UnicodeDecodeError, SettingsError):
         return {}, [
             f"{file.name} cannot be read. Give this user permission to read it, and keep it as UTF-8 text."
         ]
-    # Empty is not set.
-    values = {name: value for name, value in written.items() if name in NAMES and value}
-    return values, list(_slips(written, file.name))
+    # An empty value counts as absent.
+    values = {name: value for name, value in variables.items() if name in NAMES and value}
+    return values, list(_slips(variables, file.name))
 
 
 def _broken_lines(file: Path) -> list[str]:
-    """Faults for broken lines, which the library would ignore."""
+    """List an error for each malformed line, which python-dotenv would ignore."""
     if not file.exists():
         return []
-    with file.open(encoding="utf-8") as text:
+    with file.open(encoding="utf-8") as stream:
         return [
-            f"Line {each.original.line} of {file.name} cannot be read. Write NAME=value, one setting a line."
-            for each in parse_stream(text)
-            if each.error
+            f"Line {binding.original.line} of {file.name} cannot be read. Write NAME=value, one setting a line."
+            for binding in parse_stream(stream)
+            if binding.error
         ]
 
 
 def _from_toml(file: Path) -> tuple[dict[str, Any], list[str]]:
-    """Values by the names of their variables, and faults."""
+    """Return the file's values by variable name, and the error messages."""
     try:
-        written = tomllib.loads(file.read_text("utf-8"))
+        document = tomllib.loads(file.read_text("utf-8"))
     except FileNotFoundError:
         return {}, []
     except tomllib.TOMLDecodeError as broken:
@@ -376,25 +386,25 @@ def _from_toml(file: Path) -> tuple[dict[str, Any], list[str]]:
             f"{file.name} cannot be read. Give this user permission to read it, and keep it as UTF-8 text."
         ]
     values: dict[str, Any] = {}
-    faults: list[str] = []
+    errors: list[str] = []
     fields = {field: name for name, field in NAMES.items()}
-    for key, value in _flat(written):
-        short = key.lower().replace(".", "_").replace("-", "_")
-        name = key.upper() if key.upper() in NAMES else fields.get(short.removeprefix("convenor_"))
+    for key, value in _flat(document):
+        normalized = key.lower().replace(".", "_").replace("-", "_")
+        name = key.upper() if key.upper() in NAMES else fields.get(normalized.removeprefix("convenor_"))
         if name is not None:
             values[name] = value
         else:
-            near = get_close_matches(short, [*fields, *(known.lower() for known in NAMES)], 1, 0.6)
-            meant = next(
-                (known for known in NAMES if near and near[0] in (known.lower(), NAMES[known])), None
+            matches = get_close_matches(normalized, [*fields, *(known.lower() for known in NAMES)], 1, 0.6)
+            suggestion = next(
+                (known for known in NAMES if matches and matches[0] in (known.lower(), NAMES[known])), None
             )
-            hint = f"Did you mean {meant}?" if meant else f"The settings are: {', '.join(NAMES)}."
-            faults.append(f"{key} in {file.name} is no setting of ours. {hint}")
-    return values, faults
+            hint = f"Did you mean {suggestion}?" if suggestion else f"The settings are: {', '.join(NAMES)}."
+            errors.append(f"{key} in {file.name} is no setting of ours. {hint}")
+    return values, errors
 
 
 def _flat(written: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
-    """The key "bot_token" under "[slack]" becomes "slack.bot_token"."""
+    """Yield dotted keys and their values: `bot_token` under `[slack]` becomes `slack.bot_token`."""
     for key, value in written.items():
         if isinstance(value, dict):
             yield from _flat(value, f"{prefix}{key}.")
@@ -403,7 +413,7 @@ def _flat(written: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, A
 
 
 def _slips(given: Mapping[str, str | None], place: str) -> Iterator[str]:
-    """Faults for variables that look like slips."""
+    """Yield an error for each unknown variable that closely resembles a setting."""
     for name in given:
-        if name.upper() not in NAMES and (near := get_close_matches(name.upper(), NAMES, 1, _ALIKE)):
-            yield f"{name} in {place} is no setting of ours. Did you mean {near[0]}?"
+        if name.upper() not in NAMES and (matches := get_close_matches(name.upper(), NAMES, 1, _ALIKE)):
+            yield f"{name} in {place} is no setting of ours. Did you mean {matches[0]}?"

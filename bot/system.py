@@ -1,4 +1,4 @@
-"""The clock, and random keys. No other module asks the system for them."""
+"""Clocks and random keys. No other module reads the system's time or randomness directly."""
 
 from __future__ import annotations
 
@@ -9,18 +9,20 @@ from datetime import UTC, datetime, timedelta
 from os import urandom
 
 LEAP = timedelta(minutes=2)
-"""A clock that moves by more has leapt. Small corrections are normal."""
+"""The largest change of the system clock that counts as an ordinary correction instead of a jump."""
 
 
 def _running() -> float:
-    """Seconds on a clock that nobody sets. If the system can, it also counts while the machine sleeps."""
+    """Return seconds on a clock that cannot be set. Where possible, it includes time spent suspended."""
     return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
 
 class SystemClock:
-    """The system's clock, checked against a clock that nobody can set. When it leaps, we keep the old time, and no
-    timer runs. That ends when the system's clock is right again, or when a platform says that it is
-    (`hears`)."""
+    """The system clock, checked against a monotonic clock.
+
+    If the system clock jumps, this clock continues from the old time and no job runs. That ends when the
+    system clock is corrected, or when a platform confirms the new time (`observe_time`).
+    """
 
     def __init__(
         self, shown: Callable[[], float] = time.time, running: Callable[[], float] = _running
@@ -30,35 +32,39 @@ class SystemClock:
         self._began = shown() - running()
 
     def now(self) -> datetime:
+        """Return the trusted current time, in UTC."""
         return datetime.fromtimestamp(self._present(), UTC)
 
     @property
     def leap(self) -> timedelta:
-        """How far the system's clock is ahead. Zero: it is right."""
+        """How far the system clock is ahead of the trusted time, or zero if it is within tolerance."""
         ahead = timedelta(seconds=self._shown() - self._present())
         return ahead if abs(ahead) > LEAP else timedelta(0)
 
     def hears(self, moment: datetime) -> None:
-        """A platform says that it is `moment`. We believe it if the system's clock agrees, or if ours is
-        wrong."""
+        """Compare the time that a platform reports with both clocks.
+
+        If it confirms a jump of the system clock, the jump is accepted. Otherwise, if it contradicts the
+        trusted time, the platform's time is adopted.
+        """
         reported = moment.timestamp()
-        shown, present = self._shown(), self._present()
-        if shown != present and abs(reported - shown) <= LEAP.total_seconds():
-            self._began = shown - self._running()
-        elif abs(reported - present) > LEAP.total_seconds():
+        system_time, trusted_time = self._shown(), self._present()
+        if system_time != trusted_time and abs(reported - system_time) <= LEAP.total_seconds():
+            self._began = system_time - self._running()
+        elif abs(reported - trusted_time) > LEAP.total_seconds():
             self._began = reported - self._running()
 
     def _present(self) -> float:
-        running = self._running()
-        shown, expected = self._shown(), self._began + running
-        if abs(shown - expected) > LEAP.total_seconds():
+        elapsed = self._running()
+        system_time, expected = self._shown(), self._began + elapsed
+        if abs(system_time - expected) > LEAP.total_seconds():
             return expected
-        self._began = shown - running
-        return shown
+        self._began = system_time - elapsed
+        return system_time
 
 
 class VirtualClock:
-    """A clock for tests and plays. It only moves when told to."""
+    """A clock for tests and simulations, which moves only when told to."""
 
     leap = timedelta(0)
 
@@ -66,21 +72,23 @@ class VirtualClock:
         self._now = start.astimezone(UTC)
 
     def now(self) -> datetime:
+        """Return the simulated time, in UTC."""
         return self._now
 
     def hears(self, moment: datetime) -> None:
-        """The time of platforms does not count here."""
+        """Ignore the time that a platform reports."""
 
     def move(self, by: timedelta) -> None:
+        """Move the clock forward by a duration."""
         self._now += by
 
     def move_to(self, moment: datetime) -> None:
-        """Moves ahead to `moment`, never back."""
+        """Move the clock forward to `target`. An earlier time is ignored."""
         self._now = max(self._now, moment.astimezone(UTC))
 
 
 class OffsetClock:
-    """The system's clock, which can be moved ahead by hand."""
+    """The system clock plus an offset that can be increased, so that a demonstration can skip ahead."""
 
     leap = timedelta(0)
 
@@ -88,18 +96,22 @@ class OffsetClock:
         self._ahead = timedelta(0)
 
     def now(self) -> datetime:
+        """Return the system time plus the offset, in UTC."""
         return datetime.now(UTC) + self._ahead
 
     def hears(self, moment: datetime) -> None:
-        """Platforms live in another time."""
+        """Ignore the time that a platform reports, because it lacks the offset."""
 
     def move_to(self, moment: datetime) -> None:
-        """Moves ahead to `moment`, never back."""
+        """Move the clock forward to `target`. An earlier time is ignored."""
         self._ahead += max(moment - self.now(), timedelta(0))
 
 
 def generate_key() -> str:
-    """A random key of 128 bits, as 22 characters. It does not begin with `-`: in a shell that would be an option."""
+    """Generate a random 128-bit key as 22 URL-safe characters.
+
+    It never begins with `-`, which a command line would read as an option.
+    """
     while (key := urlsafe_b64encode(urandom(16))[:22].decode()).startswith("-"):
         pass
     return key

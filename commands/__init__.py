@@ -1,4 +1,4 @@
-"""The features: what people can do. One folder each; they do not import one another."""
+"""The features, one package each. The five core features import none of the others."""
 
 from __future__ import annotations
 
@@ -42,3 +42,4 @@ FEATURES: tuple[Feature[UnitOfWork], ...] = (
     recipients.feature,
     security.feature,
 )
+"""The built-in features. Listeners and hooks run in this order."""

@@ -1,7 +1,7 @@
-"""Writes the table of all commands, from what the features declare, and the link that makes the app in Slack.
+"""Generator of the command reference, and of the link that creates the Slack app.
 
-.venv/bin/python -m docs.commands
-"""  # noqa: INP001 - a folder of documents, not a package
+Run it with `.venv/bin/python -m docs.commands`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -47,8 +47,8 @@ NARROWER = {
     "poll vote": "who can vote",
     "member leave": "members and observers",
     **{
-        f"poll {word}": ASKER
-        for word in ("amend", "extend", "close", "withdraw", "reopen", "nudge", "handover")
+        f"poll {verb}": ASKER
+        for verb in ("amend", "extend", "close", "withdraw", "reopen", "nudge", "handover")
     },
     "poll recuse": "who can vote",
     "objection raise": "who can vote; others can add a comment",
@@ -65,40 +65,37 @@ NARROWER = {
     "rota confirm": "who is asked",
     "rota decline": "who is asked",
     "rota swap": "who has the turn",
-    **{f"action {word}": OWNER for word in ("edit", "done", "assign", "due", "reopen")},
+    **{f"action {verb}": OWNER for verb in ("edit", "done", "assign", "due", "reopen")},
     "action decline": "who has it",
     "action drop": "who added it; facilitators",
     "reminder snooze": "who is reminded",
     "reminder done": "who is reminded",
     "reminder cancel": "who set it; coordinators",
 }
-"""What the handler of a command asks for beyond the role."""
+"""Who may run a command whose handler checks more than the declared permission, by command path."""
 
 
 def page() -> str:
-    """The page, as Markdown."""
+    """Render the command reference as Markdown."""
     return INTRODUCTION + "".join(_rows())
 
 
 def _rows() -> Iterator[str]:
     for feature in FEATURES:
-        for handles in feature.commands:
-            command = handles.command
+        for registration in feature.commands:
+            command = registration.command
             if command.permission.of_people:
-                who = NARROWER.get(command.path, WHO[command.permission])
-                short = (
-                    f", `/{command.get_slash_name()}`"
-                    if command.get_slash_name() not in ("", command.path)
-                    else ""
-                )
-                yield f"| `/{command.path}`{short} | {who} | {command.description.source} |\n"
+                audience = NARROWER.get(command.path, WHO[command.permission])
+                slash_name = command.get_slash_name()
+                alias = "" if slash_name in ("", command.path) else f", `/{slash_name}`"
+                yield f"| `/{command.path}`{alias} | {audience} | {command.description.source} |\n"
 
 
 def new_app() -> str:
-    """The link that opens Slack with our manifest filled in."""
-    made = json.loads(manifest("slack", Settings(), None))
+    """Build the URL that opens Slack's app creation form with Convenor's manifest filled in."""
+    app_manifest = json.loads(manifest("slack", Settings(), None))
     return "https://api.slack.com/apps?new_app=1&manifest_json=" + quote(
-        json.dumps(made, separators=(",", ":"))
+        json.dumps(app_manifest, separators=(",", ":"))
     )
 
 

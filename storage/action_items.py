@@ -35,7 +35,7 @@ class Status(StrEnum):
 
 
 class ActionBase(Model):
-    """The columns of an action item, which `ActionItem` and `ActionView` share."""
+    """The columns of an action item, which `ActionItem` and `ActionItemView` share."""
 
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
@@ -70,14 +70,14 @@ class ActionBase(Model):
 class ActionItem(ActionBase, table=True):
     """An action item."""
 
-    __tablename__ = "action"
+    __tablename__ = "action_item"
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
-        sa.Index("ix_action_poll", "group_id", "poll"),
-        sa.Index("ix_action_due", "group_id", "state", "due_at"),
+        sa.Index("ix_action_item_poll", "group_id", "poll_short_id"),
+        sa.Index("ix_action_item_due", "group_id", "state", "due_at"),
     )
 
-    owners: list["ActionOwner"] = Relationship(
+    owners: list["ActionAssignee"] = Relationship(
         cascade_delete=True, sa_relationship_kwargs={"lazy": "selectin"}
     )
 
@@ -113,9 +113,9 @@ class AssignedAction(ActionView):
 class ActionOwner(Model, table=True):
     """An assignee of an action item."""
 
-    __tablename__ = "owner"
+    __tablename__ = "action_assignee"
 
-    action_id: int = Field(default=None, foreign_key="action.id", primary_key=True)
+    action_id: int = Field(default=None, foreign_key="action_item.id", primary_key=True)
     participant: int = personal_column(Text("actions that you have, or had"), kept=True, primary_key=True)
 
 
@@ -143,9 +143,9 @@ _OWNERS = (
 )
 ACTIONS = sa.select(
     ACTION,
-    sa.func.coalesce(_OWNERS.scalar_subquery(), "—").label("owners"),
-    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.opened_by)).label("adder"),
-    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.given_by)).label("giver"),
+    sa.func.coalesce(_OWNERS.scalar_subquery(), "—").label("assignee_names"),
+    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.opened_by)).label("creator_name"),
+    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.given_by)).label("assigner_name"),
     GROUP.c.zone,
 ).join(GROUP, GROUP.c.id == ACTION.c.group_id)
 _BY_DUE_DATE = (ACTION.c.due_at.is_(None), ACTION.c.due_at, ACTION.c.id)
@@ -178,15 +178,15 @@ STEPS = (
 
 def as_it_was(action: ActionView, steps: Iterable[ActionItemEvent], at: datetime) -> ActionView:
     """Return an action item with its state and due date at a past time, so that old reports do not change."""
-    was: dict[str, Any] = {"state": Status.OPEN, "ended_at": None, "suspended_by": ""}
-    for step in sorted(each for each in steps if each.number == action.number):
-        if step.at > at and step.is_move:
-            before = json.loads(step.body)["facts"].get("from")
-            was.setdefault("due_at", before and datetime.fromisoformat(before))
-        elif step.at <= at and not step.is_move:
-            ended_at = (was["ended_at"] or step.at) if step.kind in _ENDS else None
-            was |= {"state": _ENDS.get(step.kind, Status.OPEN), "ended_at": ended_at}
-    return action.model_copy(update=was)
+    values: dict[str, Any] = {"state": Status.OPEN, "ended_at": None, "suspended_by": ""}
+    for event in sorted(candidate for candidate in steps if candidate.number == action.number):
+        if event.at > at and event.is_move:
+            before = json.loads(event.body)["facts"].get("from")
+            values.setdefault("due_at", before and datetime.fromisoformat(before))
+        elif event.at <= at and not event.is_move:
+            ended_at = (values["ended_at"] or event.at) if event.kind in _ENDS else None
+            values |= {"state": _ENDS.get(event.kind, Status.OPEN), "ended_at": ended_at}
+    return action.model_copy(update=values)
 
 
 def _list_views(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[ActionView]:
@@ -200,14 +200,14 @@ def by_number(session: Session, group_id: int, number: int) -> ActionView | None
 
 
 def find_anywhere(session: Session, key: str) -> ActionView | None:
-    """Return the action with this key, of any group."""
+    """Return the action item with this key, of any group."""
     return next(iter(_list_views(session, ACTIONS.where(col(ActionItem.key) == key))), None)
 
 
 def view(session: Session, action: ActionItem) -> ActionView:
-    """Return the action as it is now, with names."""
-    (found,) = _list_views(session, ACTIONS.where(col(ActionItem.key) == action.key))
-    return found
+    """Return an action item as it is now, with names."""
+    (view,) = _list_views(session, ACTIONS.where(col(ActionItem.key) == action.key))
+    return view
 
 
 def _select_in_state(group_id: int, state: str) -> sa.Select[*tuple[Any, ...]]:
@@ -275,16 +275,18 @@ def dated(session: Session, group_id: int, since: datetime) -> list[ActionView]:
 
 
 def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
-    """Select `AssignedAction` rows, with the parameters `person_id`, `state`, `since` and `limit`."""
+    """Select `AssignedActionItem` rows, with the parameters `person_id`, `state`, `since` and `limit`."""
     is_person = (MEMBERSHIP.c.person_id == sa.bindparam("person_id")) & IS_CURRENT
     since = sa.bindparam("since", type_=ACTION.c.given_at.type)
     was_away = sa.exists().where(
         ABSENCE.c.seat_id == MEMBERSHIP.c.id, ABSENCE.c.since <= ACTION.c.given_at, ABSENCE.c.until > since
     )
     is_new = ((ACTION.c.given_at > since) | was_away) & (ACTION.c.given_by != MEMBERSHIP.c.number)
-    giver = MEMBERSHIP.alias()
-    giver_is_member = sa.exists().where(
-        giver.c.group_id == ACTION.c.group_id, giver.c.number == ACTION.c.given_by, giver.c.until.is_(None)
+    assigner = MEMBERSHIP.alias()
+    assigner_is_member = sa.exists().where(
+        assigner.c.group_id == ACTION.c.group_id,
+        assigner.c.number == ACTION.c.given_by,
+        assigner.c.until.is_(None),
     )
     # Without this subquery, the database would look up the names for every open action item before filtering.
     candidate = ACTION.alias()
@@ -295,7 +297,9 @@ def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
         .where(is_person, candidate.c.state == sa.bindparam("state"))
     )
     return (
-        ACTIONS.add_columns(is_new.label("is_new"), (~giver_is_member.correlate(ACTION)).label("giver_left"))
+        ACTIONS.add_columns(
+            is_new.label("is_new"), (~assigner_is_member.correlate(ACTION)).label("has_assigner_left")
+        )
         .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == ACTION.c.group_id) & is_person)
         .join(OWNER, (OWNER.c.action_id == ACTION.c.id) & (OWNER.c.participant == MEMBERSHIP.c.number))
         .where(ACTION.c.id.in_(own_ids), ACTION.c.state == sa.bindparam("state"), ~IS_SUSPENDED)
@@ -322,7 +326,7 @@ def for_person(
 ) -> list[AssignedAction]:
     """List a person's action items in all their groups, by due date.
 
-    Unless `everything` is set, only those are listed that are due by `until` or are new. An item is new if someone
+    Unless `include_all` is set, only those are listed that are due by `until` or are new. An item is new if someone
     else assigned it after `since`, or during an absence that ended after `since`.
     """
     query = _ASSIGNED if everything else _ASSIGNED_DUE_OR_NEW
@@ -331,7 +335,7 @@ def for_person(
 
 
 def in_state(state: str) -> sa.Select[Any]:
-    """Select the action items in a state in the person's groups, for `hooks.inbox`."""
+    """Build the inbox query for action items in this state in the person's groups."""
     return in_own_groups(ACTION, ACTION.c.state == state)
 
 
@@ -344,12 +348,12 @@ def participants(session: Session, action_id: int) -> list[int]:
 def persons(session: Session, action_id: int) -> list[int]:
     """List the person ids of the assignees who are still members."""
     query = sa.select(MEMBERSHIP.c.person_id).join_from(ACTION, OWNER, OWNER.c.action_id == ACTION.c.id)
-    sits = (
+    is_assignee = (
         (MEMBERSHIP.c.group_id == ACTION.c.group_id)
         & (MEMBERSHIP.c.number == OWNER.c.participant)
         & IS_CURRENT
     )
-    statement = query.join(MEMBERSHIP, sits).where(ACTION.c.id == action_id).order_by(MEMBERSHIP.c.id)
+    statement = query.join(MEMBERSHIP, is_assignee).where(ACTION.c.id == action_id).order_by(MEMBERSHIP.c.id)
     return list(session.scalars(statement))
 
 
@@ -391,7 +395,7 @@ def to_change(session: Session, action: ActionView, at: datetime) -> ActionItem:
 def give(session: Session, action: ActionView, owners: Iterable[int], by: int, at: datetime) -> ActionView:
     """Replace the assignees of an action item."""
     row = to_change(session, action, at)
-    row.owners = [ActionOwner(participant=each) for each in owners]
+    row.owners = [ActionOwner(participant=number) for number in owners]
     row.given_by, row.given_at = by, at
     return view(session, row)
 
@@ -400,7 +404,7 @@ def give(session: Session, action: ActionView, owners: Iterable[int], by: int, a
 
 _AWAITS_REVIEW = ACTION.c.state == Status.OPEN, IS_SUSPENDED
 ANY_SUSPENDED = in_own_groups(ACTION, *_AWAITS_REVIEW)
-"""For `hooks.inbox`."""
+"""The inbox query for suspended action items in the person's groups."""
 
 
 def suspend(session: Session, group: int, poll_id: str, decision_key: str) -> int:

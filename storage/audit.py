@@ -20,16 +20,16 @@ from storage.integrations import webhooks
 
 
 class AuditEntry(Model, table=True):
-    """An audit entry. Only `append` writes one, and it must never be changed.
+    """An audit entry. Only `append_entry` writes one, and it must never be changed.
 
-    `body` is its canonical form, and `hash` covers the body and the previous entry (bot/models/audit_chain.py). `by` is the
-    participant number of the actor, or None for the system.
+    `body` is its canonical form, and `hash` covers the body and the previous entry
+    (bot/models/audit_chain.py). `actor` is a participant number, or None for the system.
     """
 
-    __tablename__ = "entry"
+    __tablename__ = "audit_entry"
     __table_args__ = (
-        sa.Index("ix_entry_group_subject", "group_id", "subject"),
-        sa.Index("ix_entry_by", "group_id", "by", "at"),
+        sa.Index("ix_audit_entry_group_subject", "group_id", "subject"),
+        sa.Index("ix_audit_entry_actor", "group_id", "actor", "created_at"),
     )
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
@@ -48,7 +48,7 @@ class OpeningRow(Model, table=True):
     The entry holds only the hash of both, so the value can be erased without breaking the chain.
     """
 
-    __tablename__ = "opening"
+    __tablename__ = "personal_value"
 
     group_id: int = Field(primary_key=True)
     seq: int = Field(primary_key=True)
@@ -56,7 +56,9 @@ class OpeningRow(Model, table=True):
     salt: str = personal_column()
     value: str = personal_column()
 
-    __table_args__ = (sa.ForeignKeyConstraint(["group_id", "seq"], ["entry.group_id", "entry.seq"]),)
+    __table_args__ = (
+        sa.ForeignKeyConstraint(["group_id", "seq"], ["audit_entry.group_id", "audit_entry.seq"]),
+    )
 
 
 ENTRY = table(AuditEntry)
@@ -90,9 +92,9 @@ _MOVE_HEAD = (
     sa.update(GROUP)
     .where(GROUP.c.id == _group)
     .values(
-        seq=sa.bindparam("to_seq", type_=sa.Integer),
-        hash=sa.bindparam("to_hash", type_=sa.String),
-        last_at=sa.bindparam("to_at", type_=GROUP.c.last_at.type),
+        audit_seq=sa.bindparam("to_seq", type_=sa.Integer),
+        audit_hash=sa.bindparam("to_hash", type_=sa.String),
+        last_entry_at=sa.bindparam("to_at", type_=GROUP.c.last_at.type),
     )
 )
 
@@ -114,10 +116,10 @@ def append_entry(
         session: The transaction of the change that is logged.
         group_id: The group whose log it is.
         kind: What happened, such as "poll.opened".
-        at: When it happened. It is never logged as earlier than the previous entry.
-        by: The participant number of the actor, or None for the system.
+        now: When it happened. It is never logged as earlier than the previous entry.
+        actor: The participant number of the actor, or None for the system.
         subject: The short id of the entity.
-        facts: Public values. One that is stored elsewhere with its salt can be given as an `audit_chain.salted_hash`.
+        facts: Public values. One that is stored elsewhere with its salt can be given as a `audit_chain.salted_hash`.
         personal: The salt and value of each personal field. The entry holds only their hash.
     """
     heads: dict[int, _Head] = session.shared.setdefault(append_entry, {})
@@ -153,8 +155,8 @@ def append_entry(
         {
             "group_id": group_id,
             "seq": seq,
-            "at": at,
-            "by": by,
+            "created_at": at,
+            "actor": by,
             "kind": kind,
             "subject": subject,
             "body": text,
@@ -195,25 +197,35 @@ def newest(session: Session) -> tuple[int, int, str, datetime] | None:
 
 
 class CallLike(Protocol):
-    """What `note` needs of a `bot.framework.feature.CommandContext`."""
+    """The part of a `CommandContext` that `log_event` uses."""
 
     @property
-    def tx(self) -> Session: ...
+    def tx(self) -> Session:
+        """The transaction."""
+
     @property
-    def now(self) -> datetime: ...
+    def now(self) -> datetime:
+        """The time of the command."""
+
     @property
-    def generate_key(self) -> Callable[[], str]: ...
+    def generate_key(self) -> Callable[[], str]:
+        """The source of random salts."""
+
     @property
-    def membership_or_none(self) -> Membership | None: ...
+    def membership_or_none(self) -> Membership | None:
+        """The caller's membership, if they have one."""
 
 
 class HasShortId(Protocol):
     """An entity of a group that has a short id."""
 
     @property
-    def group_id(self) -> int: ...
+    def group_id(self) -> int:
+        """The id of its group."""
+
     @property
-    def short(self) -> str: ...
+    def short(self) -> str:
+        """The id that people type, such as "P-3"."""
 
 
 class NewEntity(NamedTuple):
@@ -243,8 +255,9 @@ def log_event(
 ) -> int:
     """Append an entry about an entity, and return its number.
 
-    `by` is the caller, another participant's number, or None for the system. `texts` are what people wrote. They are
-    stored beside the entry as personal values, and so are the facts that only `members` may read.
+    `actor` is the caller, another participant's number, or None for the system. `texts` are what people
+    wrote. They are stored beside the entry as personal values, and so are `member_facts`, which only
+    members may read.
     """
     if by == CALLER:
         by = ctx.membership_or_none.number if ctx.membership_or_none else None
@@ -262,15 +275,15 @@ def log_event(
 def done(
     session: Session, group_id: int, seat: Membership, kinds: tuple[str, ...], since: datetime, at: datetime
 ) -> tuple[int, bool]:
-    """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `at`."""
+    """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `now`."""
     entry_count = select(func.count()).where(
         AuditEntry.group_id == group_id,
         AuditEntry.by == seat.number,
         AuditEntry.at >= since,
         col(AuditEntry.kind).in_(kinds),
     )
-    is_new_member = sa.exists().where(MEMBERSHIP.c.id == seat.id, is_new(at - NEW_MEMBER_PERIOD))
-    count, is_still_new = session.exec(sa.select(entry_count.scalar_subquery(), is_new_member)).one()
+    is_recent = sa.exists().where(MEMBERSHIP.c.id == seat.id, is_new(at - NEW_MEMBER_PERIOD))
+    count, is_still_new = session.exec(sa.select(entry_count.scalar_subquery(), is_recent)).one()
     return count, is_still_new
 
 
@@ -288,7 +301,7 @@ def entries(session: Session, group_id: int, after: int = 0) -> Iterator[AuditEn
 def latest(
     session: Session, group_id: int, about: str = "", before: int = 2**31 - 1, most: int = 10
 ) -> list[AuditEntry]:
-    """List the entries whose number is below `before`, newest first. `about` limits them to one short id."""
+    """List the entries whose number is below `before`, newest first. `short_id` limits them to one short id."""
     query = select(AuditEntry).where(AuditEntry.group_id == group_id, AuditEntry.seq < before)
     if about:
         query = query.where(AuditEntry.subject == about)
@@ -352,16 +365,16 @@ def hidden(session: Session, group_id: int, public_from: datetime) -> set[str]:
     earlier = select(AuditEntry.subject).where(
         AuditEntry.group_id == group_id, AuditEntry.at < public_from, AuditEntry.subject != ""
     )
-    found = set(session.exec(earlier.distinct()))
+    private = set(session.exec(earlier.distinct()))
     # Quotes within texts are escaped, so this matches only a real JSON key.
     names_poll = col(AuditEntry.body).contains('"poll":"')
     later = select(AuditEntry).where(
         AuditEntry.group_id == group_id, AuditEntry.at >= public_from, names_poll
     )
     for entry in session.exec(later.order_by(col(AuditEntry.seq))):
-        if json.loads(entry.body)["facts"].get("poll") in found:
-            found.add(entry.subject)
-    return found - {""}
+        if json.loads(entry.body)["facts"].get("poll") in private:
+            private.add(entry.subject)
+    return private - {""}
 
 
 def get_head(session: Session, group_id: int) -> tuple[int, str]:

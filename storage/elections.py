@@ -24,10 +24,10 @@ VOTE: Final = "election"
 
 
 class Election(Model, table=True):
-    """An election to a number of seats (`places`) that have the same role."""
+    """An election to a number of seats that have the same role."""
 
     __tablename__ = "election"
-    __table_args__ = (sa.Index("ix_election_until", "group_id", "until"),)
+    __table_args__ = (sa.Index("ix_election_term_end", "group_id", "term_ends_at"),)
 
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
@@ -58,7 +58,7 @@ class CandidateStatus(StrEnum):
     DECLINED = "declined"
     """They declined a nomination or a vacant seat, or did not answer the offer in time."""
     FOLLOWED = "followed"
-    """They took the place of somebody who left early."""
+    """They filled a vacant seat."""
 
 
 class Limit(StrEnum):
@@ -94,7 +94,7 @@ class CandidateBase(Model):
     offered_at: datetime | None = datetime_column(default=None, nullable=True)
     """When they were offered a vacant seat."""
     passed_over: StoredText = ""
-    """The `Limit` that kept them from a seat which the voters gave them, or empty."""
+    """The `SeatLimitKind` that kept them from a seat which the voters gave them, or empty."""
 
 
 class CandidateRow(CandidateBase, table=True):
@@ -123,7 +123,7 @@ class Candidate(CandidateBase, ReadModel):
 
 ELECTION, CANDIDATE = table(Election), table(CandidateRow)
 ANY = in_own_groups(ELECTION)
-"""For `hooks.inbox`."""
+"""The inbox query for elections in the person's groups."""
 
 
 def get_by_key(session: Session, key: str) -> Election:
@@ -198,7 +198,7 @@ def to_change(session: Session, candidate: Candidate) -> CandidateRow:
 def settle_place(session: Session, group: int, number: int) -> None:
     """Stop treating a participant's elected seats as vacant, because they have a successor or a new term."""
     theirs = col(CandidateRow.group_id) == group, col(CandidateRow.participant) == number
-    session.exec(sa.update(CandidateRow).where(*theirs).values(has_place=False))
+    session.exec(sa.update(CandidateRow).where(*theirs).values(has_seat=False))
 
 
 def forfeit_vacancies(session: Session, group: int, number: int, role: str) -> None:

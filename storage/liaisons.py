@@ -18,7 +18,7 @@ from storage.db.base import ALWAYS, Model, ReadModel, StoredText, datetime_colum
 from storage.db.session import Session
 from storage.groups.subgroups import OtherGroup
 from storage.groups.tables import GROUP, IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups
-from storage.members.people import GROUP_COLUMNS, as_group
+from storage.members.people import GROUP_COLUMNS
 
 
 class RequestStatus(StrEnum):
@@ -32,13 +32,13 @@ class RequestStatus(StrEnum):
     """The members are being consulted."""
     UNDER_WAY = "under way"
     ANSWERED = "answered"
-    """The group that asked has not said yet whether that is enough."""
+    """The sender has not yet said whether the response is sufficient."""
     DISPUTED = "disputed"
     DONE = "done"
     DECLINED = "declined"
     WITHDRAWN = "withdrawn"
     LAPSED = "lapsed"
-    """It was offered, and nobody took it in time."""
+    """It was offered, and nobody claimed it in time."""
 
 
 class RequestBase(Model):
@@ -52,9 +52,9 @@ class RequestBase(Model):
     is_offer: bool
     state: RequestStatus = enum(RequestStatus)
     holder_id: int
-    """The group that holds it now, or 0 while it is on offer."""
+    """The group that is responsible for it now, or 0 while it is on offer."""
     taken_by: int = 0
-    """The number of the member there who took the offer, or 0."""
+    """The number of the member there who claimed the offer, or 0."""
     due_at: datetime = datetime_column()
 
     @property
@@ -76,13 +76,13 @@ class RequestBase(Model):
 class RequestRow(RequestBase, table=True):
     """A liaison request."""
 
-    __tablename__ = "group_request"
+    __tablename__ = "liaison_request"
 
 
 class SideBase(Model):
     """The columns of a group's side of a request."""
 
-    request_id: int = Field(foreign_key="group_request.id", primary_key=True)
+    request_id: int = Field(foreign_key="liaison_request.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int
     from_id: int
@@ -93,7 +93,7 @@ class SideBase(Model):
     is_unknown: bool = False
     """Whether it came from an unrelated group and has not been taken up. Only members see it, without notification."""
     left_at: int = 0
-    """The last `Step` that this group may read, if it declined the request or another group took the offer, or 0."""
+    """The id of the last event that this group may read after it declined or lost the request, or 0."""
     is_open: bool = True
     changed_at: datetime = datetime_column()
     """This and `is_open` are copied from the request so that they can be indexed."""
@@ -102,11 +102,11 @@ class SideBase(Model):
 class SideRow(SideBase, table=True):
     """A group's side of a request."""
 
-    __tablename__ = "request_side"
+    __tablename__ = "liaison_side"
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
-        sa.Index("ix_request_side_open", "group_id", "is_open", "changed_at"),
-        sa.Index("ix_request_side_given", "from_id", "group_id", "since"),
+        sa.Index("ix_liaison_side_open", "group_id", "is_open", "changed_at"),
+        sa.Index("ix_liaison_side_sender", "from_group_id", "group_id", "received_at"),
     )
 
 
@@ -158,22 +158,22 @@ class OwnRequest(LiaisonRequest):
     """A request in one of a person's groups."""
 
     is_theirs: bool
-    """Whether they facilitate in that group or have taken the request."""
+    """Whether they facilitate in that group or have claimed the request."""
 
 
 class RequestEvent(Model, table=True):
-    """An action of the group `group_id` on a request. `to_id` is the group that holds the request afterwards."""
+    """An action of the group `group_id` on a request. `to_group_id` is the group that holds the request afterwards."""
 
-    __tablename__ = "request_step"
+    __tablename__ = "liaison_event"
 
     id: int = Field(default=None, primary_key=True)
-    request_id: int = Field(foreign_key="group_request.id", index=True)
+    request_id: int = Field(foreign_key="liaison_request.id", index=True)
     group_id: int
     kind: StoredText
     to_id: int = 0
     text: StoredText = ""
     poll_key: StoredText = ""
-    """The call whose outcome is the answer."""
+    """The key of the poll whose outcome is the response."""
     due_at: datetime = datetime_column()
     at: datetime = datetime_column()
 
@@ -192,7 +192,7 @@ class Recipient:
 
 
 REQUEST, SIDE = table(RequestRow), table(SideRow)
-_ASKER = GROUP.alias("asker")
+_ASKER = GROUP.alias("sender")
 _IS_PUBLIC = _ASKER.c.public_from.is_not(None) & (_ASKER.c.public_from <= REQUEST.c.asked_at)
 _REQUESTS = (
     sa.select(REQUEST, *SIDE.c[1:], _IS_PUBLIC.label("is_public"), _ASKER.c.zone)
@@ -200,7 +200,7 @@ _REQUESTS = (
     .join(_ASKER, _ASKER.c.id == REQUEST.c.asker_id)
 )
 WAITING = in_own_groups(SIDE)
-"""For `hooks.inbox`."""
+"""The inbox query for requests in the person's groups."""
 
 
 def by_key(session: Session, group_id: int, key: str) -> LiaisonRequest | None:
@@ -257,7 +257,7 @@ def list_requests(
 
 def asked_since(session: Session, group_id: int, changed_after: datetime) -> list[LiaisonRequest]:
     """List the requests that a group has sent and that changed after a given time."""
-    either = SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_request_side_open`.
+    either = SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_liaison_side_open`.
     own = SIDE.c.group_id == group_id, REQUEST.c.asker_id == group_id
     query = _REQUESTS.where(*own, either, SIDE.c.changed_at > changed_after).order_by(SIDE.c.number)
     return [LiaisonRequest.model_validate(row) for row in session.exec(query).all()]
@@ -267,9 +267,9 @@ def for_person(
     session: Session, person_id: int, is_open: bool, changed_after: datetime = ALWAYS
 ) -> list[OwnRequest]:
     """List the open or closed requests in all of a person's groups, by due date."""
-    has_taken = (REQUEST.c.holder_id == MEMBERSHIP.c.group_id) & (REQUEST.c.taken_by == MEMBERSHIP.c.number)
-    is_theirs = sa.func.coalesce(IS_FACILITATOR | has_taken, sa.false(), type_=sa.Boolean)
-    query = _REQUESTS.add_columns(is_theirs.label("is_theirs"))
+    has_claimed = (REQUEST.c.holder_id == MEMBERSHIP.c.group_id) & (REQUEST.c.taken_by == MEMBERSHIP.c.number)
+    is_responsible = sa.func.coalesce(IS_FACILITATOR | has_claimed, sa.false(), type_=sa.Boolean)
+    query = _REQUESTS.add_columns(is_responsible.label("is_responsible"))
     query = query.join(MEMBERSHIP, MEMBERSHIP.c.group_id == SIDE.c.group_id).where(
         MEMBERSHIP.c.person_id == person_id, IS_ACTIVE
     )
@@ -279,13 +279,18 @@ def for_person(
     return [OwnRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
+_IS_GROUP_CLOSED = GROUP.c.stage == GroupStatus.CLOSED
+_SIDES = (
+    sa.select(SIDE, GROUP.c.name, GROUP.c.public_from, _IS_GROUP_CLOSED.label("is_closed"))
+    .join(GROUP, GROUP.c.id == SIDE.c.group_id)
+    .where(SIDE.c.request_id == sa.bindparam("request_id"))
+    .order_by(SIDE.c.group_id)
+)
+
+
 def sides(session: Session, request_id: int) -> list[Side]:
     """List the sides of a request, by group id."""
-    is_closed = GROUP.c.stage == GroupStatus.CLOSED.value
-    known = GROUP.c.name, GROUP.c.public_from, is_closed.label("is_closed")
-    query = sa.select(SIDE, *known).join(GROUP, GROUP.c.id == SIDE.c.group_id)
-    statement = query.where(SIDE.c.request_id == request_id).order_by(SIDE.c.group_id)
-    return [Side.model_validate(row) for row in session.exec(statement).all()]
+    return [Side.model_validate(row) for row in session.exec(_SIDES, params={"request_id": request_id}).all()]
 
 
 def steps(session: Session, request_id: int) -> list[RequestEvent]:
@@ -301,17 +306,17 @@ def steps(session: Session, request_id: int) -> list[RequestEvent]:
 
 
 def given(session: Session, by: int, to: int, most: int) -> list[LiaisonRequest]:
-    """List the requests that the group `by` sent or referred to the group `to`, newest first, as `to` sees them."""
+    """List the requests that one group sent or referred to another, newest first, as the recipient sees them."""
     query = _REQUESTS.where(SIDE.c.from_id == by, SIDE.c.group_id == to)
     statement = query.order_by(SIDE.c.since.desc(), SIDE.c.number.desc()).limit(most)
     return [LiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
 def untouched(session: Session, by: int, to: int) -> int:
-    """Count the requests from the group `by` that the group `to` has not taken up yet."""
+    """Count the requests from one group that another has not taken up yet."""
     theirs = SIDE.c.from_id == by, SIDE.c.group_id == to, SIDE.c.is_open, REQUEST.c.holder_id == to
-    waits = REQUEST.c.state == RequestStatus.WAITING
-    query = sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, waits)
+    is_waiting = REQUEST.c.state == RequestStatus.WAITING
+    query = sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, is_waiting)
     return session.scalars(query).one()
 
 
@@ -325,8 +330,8 @@ def from_strangers(session: Session, group_id: int, since: datetime) -> int:
 
 def partners(session: Session, group_id: int) -> list[Group]:
     """List the active groups that this group has sent a request to, or whose request it has accepted."""
-    asked = sa.select(SIDE.c.group_id).where(SIDE.c.from_id == group_id)
-    heard = sa.select(SIDE.c.from_id).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
-    living = GROUP.c.id.in_(sa.union(asked, heard)), GROUP.c.stage != GroupStatus.CLOSED.value
-    query = sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)
-    return [as_group(*row) for row in session.exec(query).all()]
+    recipients = sa.select(SIDE.c.group_id).where(SIDE.c.from_id == group_id)
+    senders = sa.select(SIDE.c.from_id).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
+    conditions = GROUP.c.id.in_(sa.union(recipients, senders)), GROUP.c.stage != GroupStatus.CLOSED.value
+    query = sa.select(*GROUP_COLUMNS).where(*conditions).order_by(GROUP.c.folded, GROUP.c.id)
+    return [Group(*row) for row in session.exec(query).all()]

@@ -1,4 +1,4 @@
-"""What time it is, as platforms say in their answers. The clock is told, and finds out whether it is right."""
+"""Clock skew detection from the `Date` header of the platforms' HTTP responses."""
 
 from __future__ import annotations
 
@@ -12,22 +12,24 @@ from aiohttp import ClientSession, TraceConfig, TraceRequestEndParams, TraceRequ
 from bot.ports import Clock
 
 _FRESH = timedelta(seconds=30)
-"""An answer that took longer is old news: the machine may have slept before it was read."""
+"""Slower responses are ignored, because the machine may have been suspended before they were read."""
 
 
 def hear_dates(trace: TraceConfig, clock: Clock) -> TraceConfig:
-    """From now on `clock` hears the `LongDate` of each answer that `trace` sees."""
+    """Report the `Date` header of every traced response to the clock, and return `trace`."""
 
-    async def asked(session: ClientSession, context: SimpleNamespace, began: TraceRequestStartParams) -> None:
+    async def on_request_start(
+        session: ClientSession, context: SimpleNamespace, params: TraceRequestStartParams
+    ) -> None:
         context.asked_at = clock.now()
 
-    async def answered(
-        session: ClientSession, context: SimpleNamespace, ended: TraceRequestEndParams
+    async def on_request_end(
+        session: ClientSession, context: SimpleNamespace, params: TraceRequestEndParams
     ) -> None:
         if clock.now() - context.asked_at < _FRESH:
             with suppress(ValueError):
-                clock.hears(parsedate_to_datetime(ended.response.headers.get("Date", "")))
+                clock.hears(parsedate_to_datetime(params.response.headers.get("Date", "")))
 
-    trace.on_request_start.append(asked)
-    trace.on_request_end.append(answered)
+    trace.on_request_start.append(on_request_start)
+    trace.on_request_end.append(on_request_end)
     return trace

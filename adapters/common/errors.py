@@ -1,4 +1,4 @@
-"""How a fault of an adapter reaches the operator and the person: both read the same reference."""
+"""Reporting of adapter errors, with one reference in both the log and the user's notice."""
 
 from __future__ import annotations
 
@@ -17,14 +17,17 @@ def log_error(
     error: BaseException | None = None,
     level: int = logging.ERROR,
 ) -> str:
-    """Logs a fault, with the traceback of `error`. Returns its reference."""
+    """Log an error with its traceback, and return a new reference for it."""
     reference = reference_of(generate_key())
     log.log(level, "%s, reference %s", what, reference, exc_info=error, extra={"action": action})
     return reference
 
 
 def render_error_notice(reference: str) -> Paragraph:
-    """An adapter may fail after the commit. So it never says that nothing was changed."""
+    """Render the notice that tells a user about an adapter error.
+
+    An adapter can fail after the commit, so the notice never claims that nothing was changed.
+    """
     return Paragraph(
         Text(
             "Something went wrong. I cannot show my answer. What you asked for may be done. Reference: {reference}",

@@ -1,4 +1,4 @@
-"""Long messages, as Slack and Discord have them: the first page in the channel, the others in its thread."""
+"""Long messages on Slack and Discord, with the first page in the channel and the others in its thread."""
 
 from __future__ import annotations
 
@@ -11,25 +11,31 @@ from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import Text
 
 MAX_PAGES: Final = 5
-"""The most pages of a message."""
+"""The maximum number of pages in one message."""
 FOLLOWS: Final = Text("More of it follows below.")
-"""Ends the first of several pages."""
+"""The note at the end of the first of several pages."""
 NOT_NEEDED: Final = Text("This part is no longer needed.")
-"""Stands on a page after an edit that made the message shorter. The page may be needed again."""
+"""The text of a page that an edit has left empty. The page is kept because it may be needed again."""
 
 
 @contextmanager
 def partly_posted(elsewhere: bool = True) -> Iterator[None]:
-    """Part of the message is there, so after a fault the next try has to look for it. `elsewhere`: the fault is about
-    another place than the channel, such as its thread."""
+    """Mark transient gateway errors as having an unknown outcome, once part of a message is posted.
+
+    The next attempt then looks for the existing message instead of posting it again.
+
+    Args:
+        is_outside_channel: Whether the guarded calls go somewhere other than the channel, such as a thread.
+            If false, errors pass through unchanged.
+    """
     try:
         yield
-    except GatewayError as fault:
-        if elsewhere and not fault.permanent:
-            fault.fate = DeliveryOutcome.UNKNOWN
+    except GatewayError as error:
+        if elsewhere and not error.permanent:
+            error.fate = DeliveryOutcome.UNKNOWN
         raise
 
 
 def following(ids: Mapping[int, str], first: int) -> tuple[str, ...]:
-    """The ids of the pages that were found, by their numbers from `first` on, up to the first that is missing."""
+    """List the ids of the pages numbered from `first` onwards, stopping at the first missing page."""
     return tuple(ids[page] for page in takewhile(ids.__contains__, count(first)))

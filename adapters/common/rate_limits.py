@@ -1,4 +1,4 @@
-"""How often something may be asked for. What is counted here is forgotten at a restart."""
+"""In-memory rate limits, which are reset by a restart."""
 
 from __future__ import annotations
 
@@ -12,96 +12,117 @@ from typing import Any, Final
 from bot.ports import Clock
 
 _KNOWN: Final = 10_000
-"""How many people or networks are remembered: those who did something last."""
+"""Users or networks to track. The least recently added are evicted first."""
 _HOUR: Final = timedelta(hours=1)
 _SLOWLY: Final = ((300, timedelta(minutes=1)), (30, timedelta(seconds=2)))
-"""From so many in an hour on, one leaves each minute, or every two seconds."""
+"""Pairs of a number of emails per hour, and the interval between emails from that number on."""
 MOST_WAITING: Final = 5000
-"""E-mails. If there are more, the network for which most of them wait loses its last one."""
+"""Beyond this total, the newest email in the longest queue is dropped."""
 
 Send = Callable[[], Awaitable[None]]
 
 
 class RateLimit:
-    """Lets something happen so often within a time, for each of those who do it."""
+    """A sliding-window rate limiter that allows `limit` events per key within `period`."""
 
     def __init__(self, clock: Clock, most: int, within: timedelta) -> None:
         self._clock, self._most, self._within = clock, most, within
         self._done: dict[str, list[datetime]] = {}
 
     def holds(self, who: str) -> bool:
-        """Whether they did it as often as they may."""
+        """Return whether the key has reached its limit for the current period."""
         return len(self._lately(who)) >= self._most
 
     def count(self, who: str) -> None:
+        """Record one event for the key at the current time."""
         self._done[who] = [*self._done.pop(who, ()), self._clock.now()][-self._most :]
         _forget_oldest(self._done)
 
     def _lately(self, who: str) -> list[datetime]:
         since = self._clock.now() - self._within
-        return [at for at in self._done.get(who, ()) if at > since]
+        return [hit_at for hit_at in self._done.get(who, ()) if hit_at > since]
 
 
 class Together:
-    """Who asked to join from the same connection today. One person may have several addresses."""
+    """A record of the networks from which accounts asked to join.
+
+    It helps to detect one person who uses several email addresses.
+    """
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
         self._from: dict[str, tuple[str, datetime]] = {}
 
     def note(self, account: str, network: str) -> None:
-        if network:  # Behind a proxy that nobody named we cannot tell people apart.
+        """Record that an account asked to join from a network, unless the network is unknown."""
+        if network:  # Clients behind an unconfigured proxy cannot be told apart.
             self._from[account] = network, self._clock.now()
             _forget_oldest(self._from)
 
     def how_many(self, account: str) -> int:
-        """With this account. 0: nobody can tell."""
+        """Count the accounts that asked to join from this account's network in the last 24 hours.
+
+        The count includes the account itself. It is 0 if the account's network is unknown.
+        """
         since = self._clock.now() - 24 * _HOUR
-        mine, _ = self._from.get(account, ("", since))
-        return sum(network == mine and at > since for network, at in self._from.values()) if mine else 0
+        own_network, _ = self._from.get(account, ("", since))
+        return (
+            sum(
+                network == own_network and requested_at > since
+                for network, requested_at in self._from.values()
+            )
+            if own_network
+            else 0
+        )
 
 
 class SlowMail:
-    """E-mails that people on one network ask for. Nobody is refused, since a whole workshop may share a connection: the
-    more there are in an hour, the slower they leave."""
+    """A per-network throttle for the emails that visitors request.
+
+    Requests are delayed instead of rejected, because a whole workshop may share one connection. The more
+    emails a network requests in an hour, the more slowly they are sent.
+    """
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
         self._leave: dict[str, deque[datetime]] = {}
         self._lines: dict[str, deque[tuple[datetime, Send]]] = {}
-        """What waits, by network."""
+        """The queued emails of each network, with their send times."""
         self.hurry = asyncio.Event()
-        """What waits leaves now."""
+        """While this is set, queued emails are sent without delay."""
 
     def waits(self, network: str) -> timedelta:
-        """How long the next one waits."""
+        """Reserve the network's next send time, and return the delay until then."""
         now = self._clock.now()
-        if not network:  # Behind a proxy that nobody named we cannot tell people apart.
+        if not network:  # Clients behind an unconfigured proxy cannot be told apart.
             return timedelta(0)
         times = self._leave[network] = self._leave.pop(network, deque(maxlen=_SLOWLY[0][0]))
         _forget_oldest(self._leave)
         last = max(now, times[-1]) if times else now
         while times and times[0] <= last - _HOUR:
             times.popleft()
-        gap = next((gap for most, gap in _SLOWLY if len(times) + 1 >= most), timedelta(0))
-        leaves = max(now, times[-1] + gap) if times else now
-        times.append(leaves)
-        return leaves - now
+        gap = next((gap for threshold, gap in _SLOWLY if len(times) + 1 >= threshold), timedelta(0))
+        send_at = max(now, times[-1] + gap) if times else now
+        times.append(send_at)
+        return send_at - now
 
     async def send(self, network: str, waits: timedelta, letter: Send) -> None:
-        """The first one who waits on a network sends for all who come meanwhile."""
+        """Queue an email to be sent after a delay.
+
+        The first caller for a network sends until its queue is empty. Other callers return at once.
+        """
         is_first = network not in self._lines
-        line = self._lines.setdefault(network, deque())
-        line.append((self._clock.now() + waits, letter))
+        queue = self._lines.setdefault(network, deque())
+        queue.append((self._clock.now() + waits, letter))
         if sum(map(len, self._lines.values())) > MOST_WAITING:
             max(self._lines.values(), key=len).pop()
         if not is_first:
             return
         try:
-            while line:
-                leaves, letter = line.popleft()
+            while queue:
+                send_at, letter = queue.popleft()
                 with suppress(TimeoutError):
-                    async with asyncio.timeout((leaves - self._clock.now()).total_seconds()):
+                    async with asyncio.timeout((send_at - self._clock.now()).total_seconds()):
                         await self.hurry.wait()
                 await letter()
         finally:
@@ -109,6 +130,6 @@ class SlowMail:
 
 
 def _forget_oldest(known: dict[str, Any]) -> None:
-    """What was added last stands last. It takes no longer however many there are."""
+    """Remove the first-inserted entry if there are too many, in constant time."""
     if len(known) > _KNOWN:
         del known[next(iter(known))]

@@ -1,5 +1,7 @@
-"""`convenor demo`: a month of a small working group in about a minute. Everything really happens, but only
-some answers are shown."""
+"""`convenor demo`, which replays a month of a small working group in about a minute.
+
+Every command is really executed, but only selected output is shown.
+"""
 
 from __future__ import annotations
 
@@ -25,14 +27,12 @@ from bot.system import VirtualClock
 SCRIPT = Path(__file__).with_name("demo.txt")
 START = datetime(2027, 3, 1, 9, 0, tzinfo=UTC)
 ME = "me"
-"""The channel of private answers, in picks."""
+"""The channel name with which an excerpt selects the private reply to a command."""
 
 READS = 110.0
-"""Characters a second."""
+"""The assumed reading speed."""
 LONGEST = 3.0
-"""The most seconds for a paragraph."""
 BREATH = 0.3
-"""Seconds after each paragraph."""
 
 BOLD, PLAIN = "\x1b[1m", "\x1b[0m"
 
@@ -50,12 +50,13 @@ def _list_next_steps() -> list[tuple[Code, Text]]:
 
 @frozen
 class Pick:
-    """Shows the paragraph with these words, from a channel."""
+    """A selector for the paragraph of a channel's output that contains a phrase."""
 
     channel: str
     words: str
 
     def found_in(self, step: StepResult) -> str | None:
+        """Return the first matching paragraph of the step's reply or newest posts, or None."""
         texts = [step.text] if self.channel == ME else []
         texts += [post.text for post in reversed(step.posts) if post.channel == self.channel]
         paragraphs = [paragraph for text in texts for paragraph in text.split("\n\n")]
@@ -64,41 +65,45 @@ class Pick:
 
 @dataclass(slots=True)
 class Scene:
-    """A text of the story (`told`), or a `line` that is played. `picks`: what to show of the answers to the
-    last line."""
+    """One unit of the demo script: either narration, or a line to run."""
 
     told: str = ""
     line: Line | None = None
     shown: bool = True
     picks: list[Pick] = field(default_factory=list)
+    """The parts of the latest line's output to show."""
 
 
 def story(language: str) -> str:
-    """In this language, or in English where nobody has written it."""
-    own = SCRIPT.with_name(f"demo.{language}.txt")
-    return (own if own.exists() else SCRIPT).read_text("utf-8")
+    """Read the demo script in a language, falling back to English."""
+    translation = SCRIPT.with_name(f"demo.{language}.txt")
+    return (translation if translation.exists() else SCRIPT).read_text("utf-8")
 
 
 def scenes(text: str) -> list[Scene]:
-    """Reads the story. Raises ValueError."""
-    story: list[Scene] = []
+    """Parse a demo script into scenes.
+
+    Raises:
+        ScriptSyntaxError: A line is invalid.
+    """
+    parsed: list[Scene] = []
     paragraph: list[str] = []
-    for written in text.split("\n"):
-        if written.startswith(">"):
-            paragraph.append(written[1:].strip())
+    for raw in text.split("\n"):
+        if raw.startswith(">"):
+            paragraph.append(raw[1:].strip())
             continue
         if paragraph:
-            story.append(Scene(told=" ".join(paragraph)))
+            parsed.append(Scene(told=" ".join(paragraph)))
             paragraph = []
-        if written.startswith("?"):
-            channel, _, words = written[1:].partition("|")
-            story[-1].picks.append(Pick(channel.strip(), words.strip()))
-        elif written and not written.startswith("#"):
-            lines, faults = parse_script(written.removeprefix("~"))
-            if faults:
-                raise faults[0][1]
-            story.extend(Scene(line=line, shown=written[0] != "~") for line in lines)
-    return story
+        if raw.startswith("?"):
+            channel, _, phrase = raw[1:].partition("|")
+            parsed[-1].picks.append(Pick(channel.strip(), phrase.strip()))
+        elif raw and not raw.startswith("#"):
+            lines, errors = parse_script(raw.removeprefix("~"))
+            if errors:
+                raise errors[0][1]
+            parsed.extend(Scene(line=line, shown=raw[0] != "~") for line in lines)
+    return parsed
 
 
 async def show(
@@ -111,26 +116,36 @@ async def show(
     language: str = "en",
     sleep: Callable[[float], Awaitable[None]] = asyncio.sleep,
 ) -> None:
-    """Plays the story, with `pauses` for reading along. `bold`: show what people type in bold letters."""
-    stage = Simulation(build, clock, callers=ConsoleUsers(locale=language))
-    teller = _Teller(write, pauses, bold, UserLocale(language), sleep)
-    last: StepResult | None = None
+    """Run the demo and write its output.
+
+    Args:
+        build: Builds the application.
+        clock: The virtual clock to run on.
+        write: Receives the output.
+        pauses: Whether to pause so that the user can read along.
+        bold: Whether to show the characters' input in bold.
+        language: The language of the script and the output.
+        sleep: Waits for a number of seconds.
+    """
+    simulation = Simulation(build, clock, callers=ConsoleUsers(locale=language))
+    narrator = _Teller(write, pauses, bold, UserLocale(language), sleep)
+    last_step: StepResult | None = None
     try:
-        await stage.open()
+        await simulation.open()
         for scene in scenes(story(language)):
             if scene.told:
-                await teller.tells(scene.told)
+                await narrator.tells(scene.told)
             if scene.line is not None:
                 if isinstance(scene.line, Says | Presses) and scene.shown:
-                    await teller.says(scene.line)
-                last = await perform(stage, scene.line)
+                    await narrator.says(scene.line)
+                last_step = await perform(simulation, scene.line)
                 if isinstance(scene.line, Passes):
-                    await teller.dates(last)
-            if last is not None:
-                await teller.picks(scene.picks, last)
-        await teller.ends()
+                    await narrator.dates(last_step)
+            if last_step is not None:
+                await narrator.picks(scene.picks, last_step)
+        await narrator.ends()
     finally:
-        await stage.close()
+        await simulation.close()
 
 
 @dataclass(slots=True)
@@ -149,7 +164,6 @@ class _Teller:
         await self._read(text)
 
     async def says(self, line: Says | Presses) -> None:
-        """What a person types."""
         text = fold(f"{line.name}: {line.said}")
         self.write(f"{BOLD}{text}{PLAIN}\n" if self.bold else f"{text}\n")
         await self._read(line.said)
@@ -163,17 +177,18 @@ class _Teller:
         await self._rest(2 * BREATH)
 
     async def picks(self, picks: Sequence[Pick], step: StepResult) -> None:
-        """The picked answers."""
-        place = ME
-        for pick in picks:
-            text = pick.found_in(step)
+        channel = ME
+        for excerpt in picks:
+            text = excerpt.found_in(step)
             if text is None:
                 continue
-            if pick.channel != place:
-                place = pick.channel
-                private, _, name = place.rpartition(":")
-                to = Text("To {name} alone:", name=name) if private else Text("In {channel}:", channel=name)
-                self.write(f"  {self._written(to)}\n")
+            if excerpt.channel != channel:
+                channel = excerpt.channel
+                private, _, name = channel.rpartition(":")
+                heading = (
+                    Text("To {name} alone:", name=name) if private else Text("In {channel}:", channel=name)
+                )
+                self.write(f"  {self._written(heading)}\n")
             self.write(f"{indented(text, MARGIN)}\n")
             await self._read(text)
         if picks:
@@ -183,12 +198,12 @@ class _Teller:
         self._gap()
         self.write(f"{self._written(Text('Three things to try now:'))}\n\n")
         lines = [
-            (self._written(Text("{line}", line=line)), self._written(about))
-            for line, about in _list_next_steps()
+            (self._written(Text("{line}", line=line)), self._written(description))
+            for line, description in _list_next_steps()
         ]
         widest = max(display_width(line) for line, _ in lines)
-        for line, about in lines:
-            self.write(f"  {padded(line, widest)}   {about}\n")
+        for line, description in lines:
+            self.write(f"  {padded(line, widest)}   {description}\n")
 
     def _written(self, words: LazyText) -> str:
         return format_text(words, self.reader, PlainMarkup())
@@ -198,7 +213,6 @@ class _Teller:
         self._blank = text == "\n"
 
     def _gap(self) -> None:
-        """One empty line, never two."""
         if not self._blank:
             self.write("\n")
 

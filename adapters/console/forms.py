@@ -1,4 +1,4 @@
-"""Forms on the console: it asks for one field after the other."""
+"""Forms on the console, which prompt for one field at a time."""
 
 from __future__ import annotations
 
@@ -22,34 +22,39 @@ _EXAMPLES = {
 
 
 async def fill(window: Terminal, form: Form) -> dict[str, str]:
-    """Returns the value of each field. Raises EOFError, KeyboardInterrupt."""
-    reader = form.reader
-    window.write(_folded(form.question or form.title, window, reader), LineStyle.HEAD)
+    """Prompt for each field of a form, and return the values by field name.
+
+    Raises:
+        EOFError: The input has ended.
+        KeyboardInterrupt: The user has cancelled the form.
+    """
+    locale = form.reader
+    window.write(_folded(form.question or form.title, window, locale), LineStyle.HEAD)
     hint = Text("Enter keeps what is shown, or skips. Ctrl-C stops, and nothing is changed.")
-    window.write(_folded(hint, window, reader), LineStyle.NOTE)
+    window.write(_folded(hint, window, locale), LineStyle.NOTE)
     names = {param for field in form.fields for param in list_field_params(field.name)}
-    for fault in form.faults:
-        if fault.field not in names:
-            window.write(_folded(fault.text, window, reader), LineStyle.TROUBLE)
-    return {field.name: await _ask_value(window, field, reader) for field in form.fields}
+    for error in form.faults:
+        if error.field not in names:
+            window.write(_folded(error.text, window, locale), LineStyle.TROUBLE)
+    return {field.name: await _ask_value(window, field, locale) for field in form.fields}
 
 
 async def _ask_value(window: Terminal, field: FormField, reader: UserLocale) -> str:
     if field.fault is not None:
         window.write(_folded(field.fault, window, reader), LineStyle.TROUBLE)
-    for words in _notes(field):
-        window.write(_folded(words, window, reader), LineStyle.NOTE)
+    for hint in _notes(field):
+        window.write(_folded(hint, window, reader), LineStyle.NOTE)
     labels = [_written(choice.label, reader) for choice in field.choices] if field.input in _PICKED else []
     for number, (label, choice) in enumerate(zip(labels, field.choices, strict=False), 1):
-        about = f" ({_written(choice.about, reader)})" if choice.about else ""
-        window.write(fold(f"  [{number}] {label}{about}", window.width))
+        description = f" ({_written(choice.about, reader)})" if choice.about else ""
+        window.write(fold(f"  [{number}] {label}{description}", window.width))
     label = _written(field.label, reader).removesuffix("?")
     optional = "" if field.required else f" ({_written(Text('optional'), reader)})"
-    long = field.input is FieldType.LONG
+    multiline = field.input is FieldType.LONG
     while True:
-        typed = await window.ask(f"{label}{optional}? ", field.value, labels, long=long)
-        if typed.strip() or not field.required:
-            return _picked_values(typed, field, labels)
+        text = await window.ask(f"{label}{optional}? ", field.value, labels, long=multiline)
+        if text.strip() or not field.required:
+            return _picked_values(text, field, labels)
         window.write(_folded(Text("This is needed."), window, reader), LineStyle.TROUBLE)
 
 
@@ -65,30 +70,32 @@ def _notes(field: FormField) -> Iterator[LazyText]:
 
 
 def _picked_values(typed: str, field: FormField, labels: Sequence[str]) -> str:
-    """The picked values, as people would type them on a line."""
+    """Convert selected labels or numbers to values, in the syntax of a command line."""
     if not labels or not typed.strip():
         return typed.strip()
     if field.input not in _SEVERAL:
         return _choice(typed.strip(), field, labels)
     parts = typed.split() if typed.replace(" ", "").isdecimal() else split_list(typed)
-    return join_list(_choice(each, field, labels) for each in parts)
+    return join_list(_choice(part, field, labels) for part in parts)
 
 
 def _choice(typed: str, field: FormField, labels: Sequence[str]) -> str:
-    """The choice with this value or label; else the only one that begins so; else the one with this number.
-    What fits none is for the engine to judge."""
+    """Match a choice by value or label, then by unique label prefix, then by number.
+
+    Text that matches nothing is returned unchanged, for the engine to validate.
+    """
     values = [choice.value for choice in field.choices]
     wanted = typed.casefold()
-    named = [
+    exact_matches = [
         value
         for value, label in zip(values, labels, strict=True)
         if wanted in (value.casefold(), label.casefold())
     ]
-    begun = [
+    prefix_matches = [
         value for value, label in zip(values, labels, strict=True) if label.casefold().startswith(wanted)
     ]
-    if named or len(begun) == 1:
-        return (named or begun)[0]
+    if exact_matches or len(prefix_matches) == 1:
+        return (exact_matches or prefix_matches)[0]
     if typed.isdecimal() and 0 < int(typed) <= len(values):
         return values[int(typed) - 1]
     return typed

@@ -1,4 +1,4 @@
-"""The console's channels: they keep what the bot said."""
+"""The console's gateway, which records the bot's messages in memory."""
 
 from __future__ import annotations
 
@@ -17,27 +17,30 @@ SPACE = "local"
 
 @dataclass
 class Message:
-    """One message as it is now. The newest message has the highest `order`."""
+    """The current state of a recorded message."""
 
     ref: MessageRef
     view: MessageContent
     order: int
+    """The position in posting order. The newest message has the highest."""
     edited: bool = False
     before: str = ""
-    """What it said before the last edit."""
+    """The text before the latest edit."""
 
     @property
     def channel(self) -> ChannelRef:
+        """The channel that the message is in."""
         return self.ref.channel
 
     @cached_property
     def text(self) -> str:
+        """The message as plain text."""
         return render_plain_text(self.view.blocks, self.view.reader)
 
 
 @dataclass(slots=True)
 class RecordingGateway:
-    """A gateway that keeps everything. `on_change` is called for each post and edit."""
+    """A gateway that keeps all messages in memory, and calls `on_change` for each post and edit."""
 
     messages: dict[MessageRef, Message] = field(default_factory=dict)
     on_change: Callable[[Message], None] = lambda message: None
@@ -45,41 +48,47 @@ class RecordingGateway:
     _order: int = 0
 
     def next_order(self) -> int:
+        """Allocate the next sequence number."""
         self._order += 1
         return self._order
 
     def take(self) -> list[Message]:
-        """All posts and edits since the last call."""
-        fresh, self._fresh = self._fresh, []
-        return fresh
+        """Return all posts and edits since the previous call."""
+        changes, self._fresh = self._fresh, []
+        return changes
 
     def answered(self, message: Message) -> str:
-        """The first line of the message that this one answers. Empty: it answers none."""
-        above = self.messages.get(message.view.answers) if message.view.answers else None
-        return above.text.partition("\n")[0] if above else ""
+        """Return the first line of the message that this one replies to, or "" if there is none."""
+        parent = self.messages.get(message.view.answers) if message.view.answers else None
+        return parent.text.partition("\n")[0] if parent else ""
 
     def place(self, channel: ChannelRef) -> str:
+        """Return the same outage key for all channels of a platform."""
         return f"{channel.platform}:"
 
     async def reach(self, place: str) -> None:
-        """It is always there."""
+        """Do nothing, because the console is always reachable."""
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+        """Record a new message, with its nonce as id."""
         ref = MessageRef(channel, view.nonce)
         self._keep(Message(ref, view, self.next_order()))
         return ref
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
-        before = self.messages.get(message)
-        if before is None or before.view.blocks != view.blocks:
-            order = before.order if before else self.next_order()
-            self._keep(Message(message, view, order, True, before.text if before else ""))
+        """Record an edit, unless the blocks are unchanged."""
+        previous = self.messages.get(message)
+        if previous is None or previous.view.blocks != view.blocks:
+            sequence = previous.order if previous else self.next_order()
+            self._keep(Message(message, view, sequence, True, previous.text if previous else ""))
         return message
 
     async def delete(self, message: MessageRef) -> None:
+        """Remove a message, if it exists."""
         self.messages.pop(message, None)
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+        """Return the channel's message with this nonce, or None."""
         ref = MessageRef(channel, nonce)
         return ref if ref in self.messages else None
 

@@ -1,4 +1,4 @@
-"""The console in a terminal, with line editing and completion. Messages appear above the line."""
+"""The interactive terminal, with line editing and tab completion."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from prompt_toolkit.document import Document
 from prompt_toolkit.formatted_text import FormattedText
 from prompt_toolkit.history import DummyHistory
 from prompt_toolkit.key_binding import KeyBindings, KeyPressEvent
-from prompt_toolkit.styles import Style as Look
+from prompt_toolkit.styles import Style
 
 from adapters.console.terminal import Complete, LineStyle
 from bot.rendering.text_width import WIDTH
 
 NARROWEST = 20
-"""The least columns that we lay out for."""
-# Readable on light and dark. NO_COLOR works.
-_LOOK = Look.from_dict({"prompt": "bold", "head": "bold", "note": "", "trouble": "ansired", "plain": ""})
+"""The minimum layout width, in columns."""
+# These styles are legible on light and dark backgrounds, and respect NO_COLOR.
+_LOOK = Style.from_dict({"prompt": "bold", "head": "bold", "note": "", "trouble": "ansired", "plain": ""})
 
 
 class Screen:
-    """`complete` gives suggestions for a line."""
+    """A `Terminal` based on prompt_toolkit, which gets its completions from `complete`."""
 
     def __init__(self, complete: Complete) -> None:
         self._lines: PromptSession[str] = PromptSession(
@@ -36,14 +36,16 @@ class Screen:
 
     @property
     def width(self) -> int:
+        """The terminal's width in columns, limited to the range that the layout supports."""
         return max(min(shutil.get_terminal_size((WIDTH, 24)).columns, WIDTH), NARROWEST)
 
     def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
-        # Above the prompt, when somebody is typing.
+        """Print styled text."""
+        # While the user is typing, this prints above the prompt.
         print_formatted_text(FormattedText([(f"class:{style.value}", text)]), style=_LOOK)
 
     async def read(self, prompt: str) -> str:
-        """Ctrl-C empties the line. On an empty line it raises KeyboardInterrupt."""
+        """Read a line. Ctrl-C clears the line, or raises KeyboardInterrupt if it is empty."""
         while True:
             try:
                 return await self._lines.prompt_async([("class:prompt", prompt)])
@@ -52,7 +54,8 @@ class Screen:
                     raise
 
     async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
-        asking: PromptSession[str] = PromptSession(
+        """Prompt for a form field, with its value prefilled and its choices as completions."""
+        session: PromptSession[str] = PromptSession(
             history=DummyHistory(),
             completer=WordCompleter(list(choices), ignore_case=True, sentence=True),
             complete_while_typing=False,
@@ -61,11 +64,11 @@ class Screen:
             key_bindings=_ends(value) if long else None,
             prompt_continuation=" " * len(prompt),
         )
-        return await asking.prompt_async([("class:prompt", prompt)], default=value)
+        return await session.prompt_async([("class:prompt", prompt)], default=value)
 
 
 def _ends(value: str) -> KeyBindings:
-    """Enter ends a long text if nothing was changed, or after a line with only a dot."""
+    """Bind Enter to submit the text if it is unchanged, or ends with a line that has only a dot."""
     bindings = KeyBindings()
 
     @bindings.add("enter")
@@ -87,7 +90,7 @@ class _Completer(Completer):
         self._complete = complete
 
     def get_completions(self, document: Document, complete_event: CompleteEvent) -> Iterable[Completion]:
-        return ()  # Ours is asynchronous.
+        return ()  # Only the asynchronous method is used.
 
     async def get_completions_async(
         self, document: Document, complete_event: CompleteEvent

@@ -1,4 +1,4 @@
-"""Lays out a conversation: folded lines, indents, posts under their channel."""
+"""Plain text layout of a conversation: line wrapping, indentation and transcripts."""
 
 from __future__ import annotations
 
@@ -10,15 +10,17 @@ from bot.errors import ErrorCode
 from bot.rendering.text_width import WIDTH, display_width, wrap_lines
 
 FEW = 3
-"""If so many lines are new, or fewer, we show only these."""
+"""An edit that changes more lines than this is shown in full."""
 MARGIN = 4
-"""Columns of indent before an answer."""
+"""The indentation of a reply, in columns."""
 
 
 def fold(text: str, width: int = WIDTH) -> str:
-    """Breaks long lines at blanks, and keeps their indent. Words are not broken, except in scripts without
-    blanks."""
-    return "\n".join(folded for line in text.split("\n") for folded in _folded(line, width))
+    """Wrap long lines at spaces, keeping their indentation.
+
+    Words are broken only in scripts that do not use spaces.
+    """
+    return "\n".join(piece for line in text.split("\n") for piece in _folded(line, width))
 
 
 def _folded(line: str, width: int) -> list[str]:
@@ -30,42 +32,43 @@ def _folded(line: str, width: int) -> list[str]:
 
 
 def news(before: str, text: str) -> str:
-    """The first line of a message, and its new lines. If many are new, all of it."""
-    known = set(before.split("\n"))
+    """Return an edited message's first line and its new lines, or all of it if many are new."""
+    old_lines = set(before.split("\n"))
     title, *lines = text.split("\n")
-    new = [line for line in lines if line not in known]
-    return "\n".join([title, *new]) if len(new) <= FEW else text
+    new_lines = [line for line in lines if line not in old_lines]
+    return "\n".join([title, *new_lines]) if len(new_lines) <= FEW else text
 
 
 def indented(text: str, by: int = MARGIN, width: int = WIDTH) -> str:
+    """Wrap text to fit the width, and indent each non-empty line by a number of columns."""
     margin = " " * by
     return "\n".join(f"{margin}{line}" if line else "" for line in fold(text, width - by).split("\n"))
 
 
 def calendar(at: datetime) -> str:
-    """Such as: Tue 1 Dec 2026, 09:00 UTC."""
+    """Format a UTC time as in "Tue 1 Dec 2026, 09:00 UTC"."""
     return f"{at:%a} {at.day} {at:%b %Y}, {at:%H:%M} UTC"
 
 
 def posted(post: Post, width: int = WIDTH) -> str:
-    """A post under the name of its channel."""
+    """Format a post, indented below a line that names its channel."""
     private, _, name = post.channel.rpartition(":")
-    place = f"privately to {name}" if private else f"in {post.channel}"
+    destination = f"privately to {name}" if private else f"in {post.channel}"
     text = news(post.before, post.text) if post.edited else post.text
-    how = ", updated" if post.edited else f", under “{post.answered}”" if post.answered else ""
-    return f"{indented(f'{place}{how}:', 2, width)}\n{indented(text, MARGIN, width)}"
+    note = ", updated" if post.edited else f", under “{post.answered}”" if post.answered else ""
+    return f"{indented(f'{destination}{note}:', 2, width)}\n{indented(text, MARGIN, width)}"
 
 
 def transcript(step: StepResult, channel: str, *, first: bool) -> str:
-    """One step as people read it. The first one has the time."""
+    """Format a step's input, reply and posts for a transcript. The first step also shows the time."""
     parts: list[str] = []
     if step.by is None:
         parts.append(f"{step.said}  ({calendar(step.at)})")
     else:
         if first:
             parts.append(f"({calendar(step.at)})")
-        place = "" if channel == MAIN else f" {channel}"
-        parts.append(fold(f"{step.by}{place}: {step.said}"))
+        channel_suffix = "" if channel == MAIN else f" {channel}"
+        parts.append(fold(f"{step.by}{channel_suffix}: {step.said}"))
     if step.code is ErrorCode.INCOMPLETE:
         parts.append("  more is needed:")
     elif step.code is not None:

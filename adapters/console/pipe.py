@@ -1,4 +1,4 @@
-"""The console without a terminal: lines in, lines out."""
+"""Line-based console input and output, for use without an interactive terminal."""
 
 from __future__ import annotations
 
@@ -12,8 +12,13 @@ from bot.rendering.text_width import WIDTH
 
 
 class Pipe:
-    """Reads lines from the file with this number, and gives answers to `out`. `prompts`: somebody types in a
-    simple terminal."""
+    """A `Terminal` that reads lines from a file descriptor.
+
+    Args:
+        input_fd: The file descriptor to read from.
+        out: Receives the output.
+        show_prompts: Whether to write prompts, for a user at a simple terminal.
+    """
 
     width = WIDTH
 
@@ -22,28 +27,30 @@ class Pipe:
         self._prompts = prompts
         self._lines: asyncio.Queue[str | None] = asyncio.Queue()
         self._left = ""
-        """A command that came when a form asked for a value."""
-        # Reading can hang for ever. Nobody waits for this thread.
+        """A command that was entered while a form was prompting for a value."""
+        # A read can block for ever, so this is a daemon thread that is never joined.
         loop = asyncio.get_running_loop()
         threading.Thread(target=self._listen, args=(source, loop), name="stdin", daemon=True).start()
 
     def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
+        """Write a line, ignoring the style."""
         self._out(f"{text}\n")
 
     async def read(self, prompt: str) -> str:
+        """Read the next line, or raise EOFError at the end of the input."""
         if self._left:
             line, self._left = self._left, ""
             return line
         if self._prompts:
             self._out(prompt)
-        typed = await self._lines.get()
-        if typed is None:
+        entered = await self._lines.get()
+        if entered is None:
             self._lines.put_nowait(None)
             raise EOFError
-        return typed
+        return entered
 
     async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
-        """A command is not taken as a value: it ends the form."""
+        """Read a form field's value. A command cancels the form, and is returned by the next read."""
         if value:
             self.write(f"  [{value}]")
         first = await self.read(prompt)
@@ -58,8 +65,8 @@ class Pipe:
         return "\n".join(lines[:-1] if long else lines)
 
     def _listen(self, source: int, loop: asyncio.AbstractEventLoop) -> None:
-        with suppress(RuntimeError):  # The loop is closed.
-            # If a thread hangs in sys.stdin, the interpreter cannot end.
+        with suppress(RuntimeError):  # The event loop may be closed.
+            # Avoid sys.stdin: a thread that is blocked in it stops the interpreter from exiting.
             with suppress(OSError), open(source, encoding="utf-8", errors="replace", closefd=False) as lines:
                 for line in lines:
                     loop.call_soon_threadsafe(self._lines.put_nowait, line.rstrip("\n"))

@@ -1,4 +1,4 @@
-"""`convenor play`: a conversation from a file, on a virtual clock."""
+"""`convenor play`, which runs a scripted conversation on a virtual clock."""
 
 from __future__ import annotations
 
@@ -16,32 +16,33 @@ from bot.system import VirtualClock
 async def play(
     lines: Iterable[Line], build: Build, clock: VirtualClock, write: Callable[[str], None], *, as_json: bool
 ) -> None:
-    """Plays the lines, and gives each result to `write` at once."""
-    stage = Simulation(build, clock)
-    first = True
+    """Run the lines of a script, and write each result as soon as it is available."""
+    simulation = Simulation(build, clock)
+    is_first = True
     try:
-        await stage.open()
+        await simulation.open()
         for line in lines:
-            step = await perform(stage, line)
+            step = await perform(simulation, line)
             channel = line.channel if isinstance(line, Says) else MAIN
-            write(to_json(step) if as_json else transcript(step, channel, first=first))
-            first = False
+            write(to_json(step) if as_json else transcript(step, channel, first=is_first))
+            is_first = False
     finally:
-        await stage.close()
+        await simulation.close()
 
 
 async def perform(stage: Simulation, line: Line) -> StepResult:
+    """Run one script line in a simulation, and return its result."""
     match line:
         case Says(name, text, channel):
             return await stage.says(name, text, channel)
-        case Presses(name, text, label, on):
-            return await stage.presses(name, label, on, text)
-        case Passes(text, by):
-            return await stage.passes(by, text)
-        case Moves(name, text, here):
-            return await stage.moves(name, text, here=here)
-        case Changes(name, text, role, has):
-            return await stage.changes(name, text, role, has=has)
+        case Presses(name, text, label, short_id):
+            return await stage.presses(name, label, short_id, text)
+        case Passes(text, duration):
+            return await stage.passes(duration, text)
+        case Moves(name, text, is_present):
+            return await stage.moves(name, text, here=is_present)
+        case Changes(name, text, role, has_role):
+            return await stage.changes(name, text, role, has=has_role)
         case Restarts():
             return await stage.restarts()
         case _:
@@ -49,5 +50,5 @@ async def perform(stage: Simulation, line: Line) -> StepResult:
 
 
 def to_json(step: StepResult) -> str:
-    """One object on one line; the keys are **fixed**."""
+    """Format a step as one line of JSON. The keys are a stable interface."""
     return json.dumps(step.to_json(), ensure_ascii=False) + "\n"

@@ -1,4 +1,4 @@
-"""`convenor console`: a conversation in the terminal."""
+"""`convenor console`, the interactive read-eval-print loop."""
 
 from __future__ import annotations
 
@@ -32,21 +32,34 @@ async def converse(
     terminal: bool,
     out: Callable[[str], None],
 ) -> None:
-    """Reads and answers lines until the end. `first`: the database is new. `terminal`: somebody types; else
-    `out` writes the answers. Raises KeyboardInterrupt."""
+    """Read and execute lines until the input ends or the user quits.
+
+    Args:
+        app: The running application.
+        clock: The clock that `/time` advances.
+        recorder: The gateway that receives the bot's posts.
+        name: The initial user's name.
+        locale: The locale of the console's own messages.
+        is_first_run: Whether the database is new, in which case first steps are suggested.
+        is_interactive: Whether to use line editing. Otherwise, output goes to `out`.
+        out: Receives the output of a non-interactive session.
+
+    Raises:
+        KeyboardInterrupt: The user pressed Ctrl-C on an empty line.
+    """
     session: Session
 
     async def complete(line: str) -> Sequence[Candidate]:
         return await session.complete(line)
 
-    window: Terminal
+    console: Terminal
     if terminal:
         from adapters.console.interactive import Screen
 
-        window = Screen(complete)
+        console = Screen(complete)
     else:
-        window = Pipe(sys.stdin.fileno(), out, prompts=sys.stdin.isatty())
-    session = Session(window, app, clock, recorder, name, reader)
+        console = Pipe(sys.stdin.fileno(), out, prompts=sys.stdin.isatty())
+    session = Session(console, app, clock, recorder, name, reader)
     session.note(Text("You are {name} here. To see what you can do: {help}", name=name, help=Code("/help")))
     if first:
         session.note(Text("Three things to try:"))
@@ -56,6 +69,6 @@ async def converse(
         session.note(Text("To see what waits for you: {me}", me=Code("/inbox")))
     while True:
         try:
-            await session.enter(await window.read(session.prompt))
+            await session.enter(await console.read(session.prompt))
         except (EOFError, Quit):
             return

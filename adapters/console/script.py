@@ -1,25 +1,28 @@
-"""The lines of a conversation as a file has them. They are **fixed**: people keep such files.
+"""The parser for conversation scripts.
 
-# a comment
-ana: /group create Tea
-ben #board: /poll list
-ben dm: /me
-ben: press "Agree" on P-1
-+2d 3h
-eve leaves
-eve returns
-eve gets @ngo
-eve loses @ngo
-restart
+The syntax is a stable interface, because users keep their scripts:
+
+    # a comment
+    ana: /group create Tea
+    ben #board: /poll list
+    ben dm: /inbox
+    ben: press "Agree" on P-1
+    +2d 3h
+    eve leaves
+    eve returns
+    eve gets @ngo
+    eve loses @ngo
+    restart
 """
 
 from __future__ import annotations
-
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from collections.abc import Sequence
 from datetime import timedelta
-
-from adapters.console.users import DM, MAIN, NAME
+from adapters.console.users import DM
+from adapters.console.users import MAIN
+from adapters.console.users import NAME
 from bot.frozen import frozen
 from bot.parse import tokenizer
 
@@ -27,7 +30,7 @@ _SPEAKS = rf"(?s)({NAME})(?:\s+(#[^\s:#]+|{DM}))?\s*:(.*)"
 _SPAN = re.compile(r"(\d{1,9})\s*(w|d|h|min|m|s)(?![^\W\d_])\s*", re.IGNORECASE)
 _SECONDS = {"w": 604_800, "d": 86_400, "h": 3_600, "min": 60, "m": 60, "s": 1}
 LONGEST = timedelta(days=36_525)
-"""The most time that can pass in a conversation: a hundred years."""
+"""The total time that may pass in one script: a hundred years."""
 
 _FAULTS = 5
 
@@ -39,11 +42,13 @@ FORMS = (
 
 
 class ScriptSyntaxError(ValueError):
-    """`str()` says what is wrong with a line, and what would be right."""
+    """A script line is invalid. The message explains the problem and the correct syntax."""
 
 
 @frozen
 class Says:
+    """A script line in which a user sends a command."""
+
     name: str
     said: str
     channel: str = MAIN
@@ -51,21 +56,26 @@ class Says:
 
 @frozen
 class Presses:
+    """A script line in which a user clicks a button."""
+
     name: str
     said: str
     label: str
     on: str = ""
+    """If set, only messages that contain this short id are searched for the button."""
 
 
 @frozen
 class Passes:
+    """A script line that advances the clock."""
+
     said: str
     by: timedelta
 
 
 @frozen
 class Moves:
-    """Somebody leaves the place, or is back."""
+    """A script line in which a user leaves the workspace or returns to it."""
 
     name: str
     said: str
@@ -74,7 +84,7 @@ class Moves:
 
 @frozen
 class Changes:
-    """Somebody gets a role of the place, or loses it."""
+    """A script line in which a user gains or loses a workspace role."""
 
     name: str
     said: str
@@ -84,6 +94,8 @@ class Changes:
 
 @frozen
 class Restarts:
+    """A script line that restarts the application."""
+
     said: str = "restart"
 
 
@@ -93,26 +105,26 @@ _CHANGES = {"gets": True, "loses": False}
 
 
 def parse_script(text: str) -> tuple[list[Line], list[tuple[int, ScriptSyntaxError]]]:
-    """The lines of a file, and the faults by line number."""
+    """Parse a script, and return its valid lines and its errors with their line numbers."""
     lines: list[Line] = []
-    faults: list[tuple[int, ScriptSyntaxError]] = []
-    passed = timedelta(0)
-    # splitlines() would also split at odd characters within values.
-    for number, written in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
+    errors: list[tuple[int, ScriptSyntaxError]] = []
+    elapsed = timedelta(0)
+    # splitlines() would also split at Unicode line separators within values.
+    for number, raw in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
         try:
-            for read in _read(written.strip(" \t\r")):
-                passed += read.by if isinstance(read, Passes) else timedelta(0)
-                if passed > LONGEST:
+            for line in _read(raw.strip(" \t\r")):
+                elapsed += line.by if isinstance(line, Passes) else timedelta(0)
+                if elapsed > LONGEST:
                     raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
-                lines.append(read)
-        except ScriptSyntaxError as fault:
-            faults.append((number, fault))
-    return lines, faults
+                lines.append(line)
+        except ScriptSyntaxError as error:
+            errors.append((number, error))
+    return lines, errors
 
 
 def fault_lines(faults: Sequence[tuple[int, ScriptSyntaxError]]) -> list[str]:
-    """The first few faults as text. A wrong file would have very many."""
-    texts = [f"line {number}: {fault}" for number, fault in faults[:_FAULTS]]
+    """Format the first few errors and count the rest, because the wrong file would produce very many."""
+    texts = [f"line {number}: {error}" for number, error in faults[:_FAULTS]]
     if more := len(faults) - len(texts):
         lines = "1 more line" if more == 1 else f"{more} more lines"
         texts.append(f"{lines} cannot be read. See that this is the right file.")
@@ -141,8 +153,8 @@ def _read_speech(name: str, channel: str, text: str) -> Line:
     if text.startswith("/"):
         return Says(name, text, channel)
     if text.partition(" ")[0].casefold() == "press":
-        label, on = read_press(text)
-        return Presses(name, text, label, on)
+        label, short_id = read_press(text)
+        return Presses(name, text, label, short_id)
     raise ScriptSyntaxError(
         f"What {name} says begins neither with / nor with press. "
         f'Write {name}: /command … or {name}: press "LABEL" [on ID].'
@@ -150,13 +162,17 @@ def _read_speech(name: str, channel: str, text: str) -> Line:
 
 
 def read_press(text: str) -> tuple[str, str]:
-    """The label and the short id of `press "LABEL" [on ID]`. Raises ScriptSyntaxError."""
+    """Parse `press "LABEL" [on ID]` into the label and the short id, which may be empty.
+
+    Raises:
+        ScriptSyntaxError: The text has another form.
+    """
     try:
-        words = tokenizer.tokenize(text)
+        tokens = tokenizer.tokenize(text)
     except tokenizer.UnclosedQuoteError:
-        words = []
-    texts = [tokenizer.join_tokens([word]) for word in words]
-    if len(words) in (2, 4) and words[1].is_quoted and not words[1].name and texts[2:3] in ([], ["on"]):
+        tokens = []
+    texts = [tokenizer.join_tokens([token]) for token in tokens]
+    if len(tokens) in (2, 4) and tokens[1].is_quoted and not tokens[1].name and texts[2:3] in ([], ["on"]):
         return texts[1], texts[3] if len(texts) == 4 else ""
     raise ScriptSyntaxError(
         'A button is pressed by its label in quotes: press "LABEL", or press "LABEL" on P-1.'
@@ -164,13 +180,17 @@ def read_press(text: str) -> tuple[str, str]:
 
 
 def read_span(written: str) -> timedelta:
-    """How much time `+2d 3h` lets pass. Raises ScriptSyntaxError."""
+    """Parse a duration such as `+2d 3h`.
+
+    Raises:
+        ScriptSyntaxError: The text is not a duration, or exceeds a hundred years.
+    """
     rest = written.removeprefix("+").strip()
-    place, seconds = 0, 0
-    while match := _SPAN.match(rest, place):
+    position, seconds = 0, 0
+    while match := _SPAN.match(rest, position):
         seconds += int(match[1]) * _SECONDS[match[2].lower()]
-        place = match.end()
-    if not rest or place < len(rest):
+        position = match.end()
+    if not rest or position < len(rest):
         raise ScriptSyntaxError(
             f"I cannot read “{_shortened(written)}” as time that passes. "
             "Write it as in +2d 3h or +90min; the units are w, d, h, min (or m) and s."

@@ -1,7 +1,7 @@
-"""The console as a platform: one terminal for several people.
+"""A console session, in which one terminal acts for several users.
 
-People type commands, numbers of buttons, and a few words for the terminal itself (`OWN`). The bot's posts
-appear as they come.
+The input consists of commands, button numbers and the console's own commands (`CONSOLE_COMMANDS`). The
+bot's posts are shown as they arrive.
 """
 
 from __future__ import annotations
@@ -31,18 +31,21 @@ OWN = {
     "time": Text("let time pass: {line}", line=Code("/time +3d")),
     "quit": Text("leave"),
 }
-"""The words that only a terminal knows."""
+"""Descriptions of the commands that the console handles itself."""
 _LED = rf"(?s)({NAME})\s*:\s*(\S.*)"
-"""`ben: /me`: one line as somebody else."""
+"""Matches `ben: /inbox`, which runs one line as another user."""
 _CHANNEL = r"#[^\s:#]+"
 
 
 class Quit(Exception):
-    """Somebody wants to leave."""
+    """The user has asked to leave the console."""
 
 
 class Session:
-    """`name` is the first person. `reader`: the language of the terminal itself."""
+    """The state and input handling of one console.
+
+    It starts as the user called `name`. `locale` applies to the console's own messages.
+    """
 
     def __init__(
         self,
@@ -67,15 +70,20 @@ class Session:
 
     @property
     def prompt(self) -> str:
+        """The prompt, which shows the current user and channel."""
         return f"{self._name} {self._channel}> "
 
-    # Typing
+    # Input
 
     async def enter(self, typed: str) -> None:
-        """One line. Raises Quit."""
+        """Handle one line of input.
+
+        Raises:
+            QuitRequestedError: The line is `/quit` or `/exit`.
+        """
         name, line = self._name, typed.strip()
-        if not line.startswith("/") and (led := re.fullmatch(_LED, line)):
-            name, line = led[1], led[2].strip()
+        if not line.startswith("/") and (prefixed := re.fullmatch(_LED, line)):
+            name, line = prefixed[1], prefixed[2].strip()
             self._people.add(name)
         verb, _, rest = line.partition(" ")
         match verb.casefold():
@@ -95,8 +103,8 @@ class Session:
                 self._people.update(named(line))
                 await self._perform(name, self._callers.says(name, line, where(name, self._channel)))
                 if line.casefold() == "/help":
-                    for word, about in OWN.items():
-                        self.note(Text("{word} {about}", word=Code(f"/{word}"), about=about))
+                    for word, description in OWN.items():
+                        self.note(Text("{word} {about}", word=Code(f"/{word}"), about=description))
             case _:
                 self.note(
                     Text(
@@ -107,36 +115,39 @@ class Session:
                 )
 
     async def complete(self, typed: str) -> Sequence[Candidate]:
+        """List the completions of a partial line, including the console's own commands."""
         name, line = self._name, typed.lstrip()
-        if not line.startswith("/") and (led := re.fullmatch(_LED, line)):
-            name, line = led[1], led[2]
+        if not line.startswith("/") and (prefixed := re.fullmatch(_LED, line)):
+            name, line = prefixed[1], prefixed[2]
         if not line.startswith("/"):
             return ()
-        verb, blank, rest = line.partition(" ")
-        if blank and verb in ("/as", "/in"):
-            known = self._people if verb == "/as" else self._channels
-            return [Candidate(one, len(rest)) for one in sorted(known) if one.startswith(rest.lstrip())]
+        verb, space, rest = line.partition(" ")
+        if space and verb in ("/as", "/in"):
+            options = self._people if verb == "/as" else self._channels
+            return [
+                Candidate(option, len(rest)) for option in sorted(options) if option.startswith(rest.lstrip())
+            ]
         matches = await self._completion.candidates(name, where(name, self._channel), line)
-        own = [] if blank else [word for word in OWN if word.startswith(verb[1:].casefold())]
+        console_commands = [] if space else [word for word in OWN if word.startswith(verb[1:].casefold())]
         return [
             *matches,
-            *(Candidate(f"{word} ", len(verb) - 1, self._written(OWN[word])) for word in own),
+            *(Candidate(f"{word} ", len(verb) - 1, self._written(OWN[word])) for word in console_commands),
         ]
 
-    # Doing
+    # Execution
 
     async def _perform(self, name: str, request: Request) -> None:
-        """Asks for missing values, and shows the answer."""
+        """Execute a request, prompting for any forms, and show the reply."""
         self._feed.hold()
         try:
-            answer = await self._app.engine.handle(request)
-            while isinstance(answer, Form):
+            response = await self._app.engine.handle(request)
+            while isinstance(response, Form):
                 self._feed.release()
-                given = await fill(self._window, answer)
+                values = await fill(self._window, response)
                 self._feed.hold()
-                sent = self._callers.fills(name, answer, given, request.channel)
-                answer = await self._app.engine.handle(sent)
-            self._show(name, answer, request.channel)
+                submission = self._callers.fills(name, response, values, request.channel)
+                response = await self._app.engine.handle(submission)
+            self._show(name, response, request.channel)
             await self._app.scheduler.run_pending()
         except (KeyboardInterrupt, EOFError):
             self.note(Text("The form was left. Nothing was changed."))
@@ -152,23 +163,23 @@ class Session:
         self._window.write(fold(text, self._window.width) + "\n", style)
 
     async def _press(self, name: str, number: int) -> None:
-        shown = self._feed.numbered(number)
-        if shown is None:
+        target = self._feed.numbered(number)
+        if target is None:
             self.note(Text("There is no button {wanted} in sight.", wanted=number))
-        elif shown.whom not in ("", account(name).user):
-            line = Code(f"{shown.whom}: {number}")
+        elif target.whom not in ("", account(name).user):
+            line = Code(f"{target.whom}: {number}")
             self.note(
                 Text(
                     "{owner} alone sees this button. To press it as {owner}, type {line}.",
-                    owner=shown.whom,
+                    owner=target.whom,
                     line=line,
                 )
             )
         else:
-            pressed = self._callers.presses(name, shown.button, shown.place, shown.card)
-            await self._perform(name, pressed)
+            request = self._callers.presses(name, target.button, target.place, target.card)
+            await self._perform(name, request)
 
-    # What only a terminal knows
+    # Console commands
 
     def _become(self, name: str) -> None:
         if re.fullmatch(NAME, name):
@@ -190,19 +201,19 @@ class Session:
             self.note(text)
 
     async def _pass(self, span: str) -> None:
-        """Moves the clock of this terminal. What is due happens at its time."""
+        """Advance this console's clock, running each job at its due time."""
         try:
-            by = read_span(span)
+            duration = read_span(span)
         except ScriptSyntaxError:
             self.note(Text("Say how much time should pass, as in {example}.", example=Code("/time +3d")))
             return
-        await pass_time(self._clock, self._app.scheduler, by)
+        await pass_time(self._clock, self._app.scheduler, duration)
         self.note(
             Text("It is now {now} in this terminal. You cannot go back in time.", now=self._clock.now())
         )
 
     def note(self, text: LazyText, before: str = "") -> None:
-        """Writes something that the terminal itself says."""
+        """Write a message from the console itself, as opposed to one from the bot."""
         self._window.write(fold(before + self._written(text), self._window.width), LineStyle.NOTE)
 
     def _written(self, text: LazyText) -> str:

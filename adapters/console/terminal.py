@@ -1,4 +1,4 @@
-"""What the console needs: a place to write to, and to read from."""
+"""The interface between the console and its input and output."""
 
 from __future__ import annotations
 
@@ -10,19 +10,19 @@ from bot.frozen import frozen
 
 
 class LineStyle(Enum):
-    """The kind of a line. Colour never says anything alone."""
+    """The style of an output line. Colour is never the only carrier of meaning."""
 
     PLAIN = "plain"
     HEAD = "head"
-    """Tells where something was said."""
+    """A line that says where a message was posted."""
     NOTE = "note"
-    """Said by the terminal itself."""
+    """A message from the console itself."""
     TROUBLE = "trouble"
 
 
 @frozen
 class Candidate:
-    """A suggestion. `text` replaces the last `length` characters."""
+    """A completion, whose `text` replaces the last `length` characters of the line."""
 
     text: str
     length: int
@@ -30,21 +30,33 @@ class Candidate:
 
 
 Complete = Callable[[str], Awaitable[Sequence[Candidate]]]
-"""Gives suggestions for a line."""
+"""A function that lists the completions of a line."""
 
 
 class Terminal(Protocol):
+    """The console's input and output."""
+
     @property
     def width(self) -> int:
-        """Columns."""
+        """The width in columns."""
         ...
 
-    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None: ...
+    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
+        """Write text, followed by a line break."""
 
     async def read(self, prompt: str) -> str:
-        """A line for the bot. Raises EOFError at the end, KeyboardInterrupt on Ctrl-C."""
+        """Read a line of input.
+
+        Raises:
+            EOFError: The input has ended.
+            KeyboardInterrupt: The user pressed Ctrl-C.
+        """
         ...
 
     async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
-        """Asks for one field of a form. Enter keeps `value`. Raises KeyboardInterrupt to leave the form."""
+        """Prompt for the value of one form field. Pressing Enter keeps the default.
+
+        Raises:
+            KeyboardInterrupt: The user has cancelled the form.
+        """
         ...

@@ -1,4 +1,4 @@
-"""Shows the bot's posts as they come, and of edits what is new. Buttons have numbers."""
+"""Live display of the bot's posts and edits, with numbered buttons."""
 
 from __future__ import annotations
 
@@ -21,17 +21,18 @@ _INDENT = 2
 
 @frozen
 class Shown:
-    """A button that is shown. `whom`: the only user who sees it. Empty: everybody."""
+    """A displayed button, which can be clicked by entering its number."""
 
     button: Button
     place: ChannelRef
     card: MessageRef | None
     whom: str
+    """The only user who can see the button. Empty if everyone can."""
 
 
 @dataclass(slots=True)
 class Feed:
-    """Writes to `window`. While it is held, messages wait."""
+    """A writer of posts and edits to a terminal, which queues them while it is paused."""
 
     window: Terminal
     reader: UserLocale
@@ -39,23 +40,25 @@ class Feed:
     _waiting: list[Message] = field(default_factory=list)
     _held: bool = False
     _seen: dict[MessageRef, str] = field(default_factory=dict)
-    """What each message said last, without its buttons."""
+    """The latest text of each message, without its buttons."""
     _shown: list[Shown] = field(default_factory=list)
     _cards: dict[MessageRef, tuple[tuple[Button, ...], int]] = field(default_factory=dict)
-    """The buttons of each message, and the number of the first."""
+    """The buttons of each message, and the number of its first button."""
 
     def __post_init__(self) -> None:
         self.recorder.on_change = self._comes
 
     def hold(self) -> None:
+        """Queue new messages instead of writing them."""
         self._held = True
 
     def release(self) -> None:
+        """Write the queued messages, and stop queuing."""
         self._held = False
-        waiting, self._waiting = self._waiting, []
-        for place, message in enumerate(waiting, 1):
-            # After several edits in a row we show the last one.
-            if place == len(waiting) or waiting[place].ref != message.ref:
+        queued, self._waiting = self._waiting, []
+        for position, message in enumerate(queued, 1):
+            # Of consecutive edits to one message, show only the last.
+            if position == len(queued) or queued[position].ref != message.ref:
                 self._write(message)
 
     def _comes(self, message: Message) -> None:
@@ -65,35 +68,40 @@ class Feed:
             self.release()
 
     def _write(self, message: Message) -> None:
-        view, channel = message.view, message.channel
+        content, channel = message.view, message.channel
         user = channel.channel.removeprefix(PRIVATE) if channel.is_private else ""
-        buttons = list_buttons(view.blocks)
-        before, first = self._cards.get(message.ref, ((), 0))
-        if fresh := before != buttons or not first:
-            first = self.number(view.blocks, channel, message.ref, user)
+        buttons = list_buttons(content.blocks)
+        previous_buttons, first = self._cards.get(message.ref, ((), 0))
+        if has_new_buttons := previous_buttons != buttons or not first:
+            first = self.number(content.blocks, channel, message.ref, user)
             self._cards[message.ref] = buttons, first
-        text = render_plain_text(view.blocks, view.reader, buttons=False)
-        known = self._seen.get(message.ref)
+        text = render_plain_text(content.blocks, content.reader, buttons=False)
+        previous_text = self._seen.get(message.ref)
         self._seen[message.ref] = text
-        if known is None:
-            text = render_plain_text(view.blocks, view.reader, number_from=first)
+        if previous_text is None:
+            text = render_plain_text(content.blocks, content.reader, number_from=first)
         else:
-            rows = [block for block in to_chat_blocks(view.blocks) if isinstance(block, ButtonRow | Select)]
-            offered = render_plain_text(rows, view.reader, number_from=first) if fresh else ""
-            text = "\n".join(part for part in (news(known, text), offered) if part)
-        head = _head(message, user, self.recorder.answered(message), known is not None)
-        self.window.write(format_text(head, self.reader, PlainMarkup()), LineStyle.HEAD)
+            rows = [
+                block for block in to_chat_blocks(content.blocks) if isinstance(block, ButtonRow | Select)
+            ]
+            button_text = (
+                render_plain_text(rows, content.reader, number_from=first) if has_new_buttons else ""
+            )
+            text = "\n".join(part for part in (news(previous_text, text), button_text) if part)
+        heading = _head(message, user, self.recorder.answered(message), previous_text is not None)
+        self.window.write(format_text(heading, self.reader, PlainMarkup()), LineStyle.HEAD)
         self.window.write(indented(text, _INDENT, self.window.width) + "\n")
 
     # Buttons
 
     def number(self, blocks: Iterable[Block], place: ChannelRef, card: MessageRef | None, whom: str) -> int:
-        """Gives numbers to the buttons in `blocks`. Returns the first one."""
+        """Assign consecutive numbers to the buttons in the blocks, and return the first number."""
         first = len(self._shown) + 1
         self._shown += (Shown(button, place, card, whom) for button in list_buttons(blocks))
         return first
 
     def numbered(self, number: int) -> Shown | None:
+        """Return the button with this number, or None."""
         return self._shown[number - 1] if 0 < number <= len(self._shown) else None
 
 

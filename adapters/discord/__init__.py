@@ -1,1 +1,1 @@
-"""Discord as a platform, on discord.py's client: it translates, and never decides."""
+"""The Discord adapter, built on discord.py. It translates between Discord and the engine."""

@@ -1,4 +1,4 @@
-"""Compares our commands with those that Discord knows."""
+"""Comparison of our application commands with those registered on Discord."""
 
 from __future__ import annotations
 
@@ -9,34 +9,39 @@ _COMPARED: Final = (
     "name description name_localizations description_localizations options required choices value autocomplete"
     " max_length min_value max_value contexts integration_types default_member_permissions type"
 ).split()
-"""What we say of a command. Discord adds more."""
+"""The command fields that we set. Discord adds others, which are ignored."""
 
 
 def differences(ours: Iterable[Mapping[str, Any]], theirs: Iterable[Mapping[str, Any]]) -> str:
-    """What Discord knows otherwise. Empty: it knows our commands."""
-    wanted, known = _by_name(ours), _by_name(theirs)
-    kinds = (
-        ("it does not know {}", wanted.keys() - known.keys()),
-        ("it knows {}, which we do not have", known.keys() - wanted.keys()),
+    """Describe how the registered commands differ from the local ones, or return "" if they match."""
+    expected, actual = _by_name(ours), _by_name(theirs)
+    groups = (
+        ("it does not know {}", expected.keys() - actual.keys()),
+        ("it knows {}, which we do not have", actual.keys() - expected.keys()),
         (
             "it knows other forms of {}",
-            {key for key in wanted.keys() & known.keys() if wanted[key] != known[key]},
+            {key for key in expected.keys() & actual.keys() if expected[key] != actual[key]},
         ),
     )
-    return "; ".join(how.format(", ".join(sorted({name for _, name in keys}))) for how, keys in kinds if keys)
+    return "; ".join(
+        template.format(", ".join(sorted({name for _, name in keys}))) for template, keys in groups if keys
+    )
 
 
 def _by_name(commands: Iterable[Mapping[str, Any]]) -> dict[tuple[int, str], Any]:
-    return {(int(each.get("type", 1)), str(each["name"])): _without_empty(each) for each in commands}
+    """Map each command's type and name to its normalised payload."""
+    return {
+        (int(command.get("type", 1)), str(command["name"])): _without_empty(command) for command in commands
+    }
 
 
 def _without_empty(value: Any) -> Any:
-    """Leaves out what is empty, as Discord does."""
+    """Drop empty and uncompared fields and sort lists of integers, so that payloads can be compared."""
     match value:
         case {"name": _}:
             return {key: _without_empty(value[key]) for key in _COMPARED if value.get(key)}
         case list():
-            values = [_without_empty(each) for each in value]
-            return sorted(values) if all(isinstance(each, int) for each in values) else values
+            values = [_without_empty(item) for item in value]
+            return sorted(values) if all(isinstance(item, int) for item in values) else values
         case _:
             return value

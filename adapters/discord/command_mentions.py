@@ -1,13 +1,13 @@
-"""Writes the commands that we suggest as Discord has them: with options by name, and so that people can click
-them."""
+"""Conversion of suggested commands to Discord's syntax: named options and clickable command mentions."""
 
 from __future__ import annotations
-
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable
+from collections.abc import Mapping
+from collections.abc import Sequence
 from dataclasses import field
-from typing import Any, Final
-
+from typing import Any
+from typing import Final
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.i18n.catalog import translate
@@ -17,68 +17,75 @@ from bot.parse.binder import bind
 from bot.parse.command_finder import ROOT
 
 LINE: Final = "line"
-"""The option of `/wg`, which takes any typed line."""
+"""The name of the `/wg` option that accepts any command line."""
 _OPTIONAL: Final = re.compile(r" \[[^\s:]+:…\]")
-"""Optional parts of a command. Discord lists them itself."""
+"""An optional argument in a usage line. Discord's command picker lists these itself."""
 
 
 @frozen
 class CommandMentions:
-    """`specs` by path and by short name. `ids`: Discord's ids of commands by their names. They are empty
-    until Discord told us."""
+    """The signatures and Discord ids that are needed to format a command as a clickable mention."""
 
     specs: Mapping[str, CommandSignature] = field(default_factory=dict)
+    """Command signatures, keyed by both path and slash command name."""
     ids: dict[str, str] = field(default_factory=dict)
+    """Discord's command ids by name. Empty until the commands have been synced."""
 
     def learn(self, commands: Iterable[Mapping[str, Any]]) -> None:
-        """Reads the ids in Discord's answer."""
-        self.ids.update({str(each["name"]): str(each["id"]) for each in commands if each.get("type", 1) == 1})
+        """Store the ids of the slash commands in a list returned by Discord."""
+        self.ids.update(
+            {str(command["name"]): str(command["id"]) for command in commands if command.get("type", 1) == 1}
+        )
 
     def read(self, code: str, language: str) -> tuple[str, str]:
-        """Return the command's name and its options, or "" and the whole text if it is no command.
+        """Split a code span into a slash command name and its options, written as `name:value`.
 
-        The parameter names in `code` and in the result are in `language`.
+        Parameter names are in `language`, both in `code` and in the result. A command that has no slash
+        command of its own is returned as a `/wg` line. For other text the name is "".
         """
         if not code.startswith("/") and '"' not in code:
-            return "", code  # Nearly everything: a short id, a name.
+            return "", code  # Fast path: most code spans are short ids or names.
         line = _OPTIONAL.sub("", code.removeprefix("/"))
         try:
-            words = tokenizer.tokenize(line)
+            tokens = tokenizer.tokenize(line)
         except tokenizer.UnclosedQuoteError:
             return "", code
         if not code.startswith("/"):
-            option = len(words) == 1 and words[0].name and words[0].is_quoted
-            return "", f"{words[0].name}:{words[0].value}" if option else code
-        match = self._find_command(words)
+            is_option = len(tokens) == 1 and tokens[0].name and tokens[0].is_quoted
+            return "", f"{tokens[0].name}:{tokens[0].value}" if is_option else code
+        match = self._find_command(tokens)
         if match is None:
             return "", code
-        spec, rest = match
+        signature, rest = match
         with reading_in(language):
-            placed = bind(spec, rest)
-        given, options = placed.arguments, [param.name for param in spec.form_params]
-        if placed.unbound or not spec.command.get_slash_name() or not given.keys() <= {*options}:
+            binding = bind(signature, rest)
+        arguments, option_names = binding.arguments, [param.name for param in signature.form_params]
+        if binding.unbound or not signature.command.get_slash_name() or not arguments.keys() <= {*option_names}:
             return ROOT, f"{LINE}:{line}"
-        pairs = (translate(f"{name}:", language) + given[name] for name in options if name in given)
-        return spec.command.get_slash_name(), " ".join(pairs)
+        pairs = (
+            translate(f"{name}:", language) + arguments[name] for name in option_names if name in arguments
+        )
+        return signature.command.get_slash_name(), " ".join(pairs)
 
     def _find_command(
         self, words: Sequence[tokenizer.Token]
     ) -> tuple[CommandSignature, Sequence[tokenizer.Token]] | None:
+        """Return the longest command that the tokens start with, and the remaining tokens."""
         for length in range(len(words), 0, -1):
-            name, rest = " ".join(word.raw for word in words[:length]), words[length:]
+            name, rest = " ".join(token.raw for token in words[:length]), words[length:]
             if name not in self.specs:
                 continue
-            # `/poll shwo` is a mistyped verb. A question would be in quotes.
-            verb = length == 1 and rest and not (rest[0].is_quoted or rest[0].name)
-            if not verb or not any(path.startswith(f"{name} ") for path in self.specs):
+            # `/poll shwo` has a mistyped verb. A poll question would be quoted.
+            may_be_verb = length == 1 and rest and not (rest[0].is_quoted or rest[0].name)
+            if not may_be_verb or not any(path.startswith(f"{name} ") for path in self.specs):
                 return self.specs[name], rest
         return None
 
     def link(self, name: str) -> str:
-        """A command that can be clicked. Empty: we do not know its id."""
-        number = self.ids.get(name)
-        return f"</{name}:{number}>" if number else ""
+        """Format a clickable command mention, or return "" if the command's id is unknown."""
+        command_id = self.ids.get(name)
+        return f"</{name}:{command_id}>" if command_id else ""
 
 
 UNTOLD: Final = CommandMentions()
-"""Writes commands as people type them elsewhere."""
+"""An empty instance, which leaves commands in their platform-neutral syntax."""

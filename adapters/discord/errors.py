@@ -1,4 +1,4 @@
-"""Discord's error codes, and what they mean for us."""
+"""Discord's error codes, and their translation to gateway errors."""
 
 from __future__ import annotations
 
@@ -15,27 +15,27 @@ from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.rendering.truncation import truncate
 
 CONNECTION_ERRORS: Final = (aiohttp.ClientError, OSError)
-"""What a call raises if the connection fails, or takes too long."""
+"""Exceptions raised when a connection fails or times out."""
 UNREADABLE: Final = (KeyError, TypeError)
-"""What discord.py raises if a field is missing in Discord's answer. The call itself was done."""
+"""Exceptions that discord.py raises when a response lacks a field. The request itself succeeded."""
 ANSWERED: Final = 40060
-"""The interaction was answered before."""
+"""Error code: the interaction has already been acknowledged."""
 ARCHIVED: Final = 50083
-"""The thread is archived."""
+"""Error code: the thread is archived."""
 REFUSED: Final = (
     "Discord refuses DISCORD_TOKEN. Copy it again from the Bot page of your application, at"
     " discord.com/developers/applications. Then start Convenor again."
 )
 HAS_THREAD: Final = 160004
-"""The message has a thread already."""
+"""Error code: the message already has a thread."""
 NO_COMMON_SERVER: Final = 50278
-"""The bot and the person share no server. Either of them may have been removed."""
+"""Error code: the bot and the user share no guild. Either of them may have been removed."""
 _REASON: Final = 100
-"""Characters of Discord's reason that we keep."""
+"""The number of characters kept from Discord's error text."""
 _TOO_FAST: Final = 40003
-"""We opened too many private conversations."""
+"""Error code: the bot is opening direct messages too fast."""
 _LATER: Final = 60.0
-"""Seconds to wait if Discord gives no number."""
+"""The delay to use if Discord sends no Retry-After header."""
 _HINDRANCES: Final = {
     10003: DeliveryFailure.NO_CHANNEL,
     10004: DeliveryFailure.NO_CHANNEL,
@@ -52,11 +52,11 @@ _HINDRANCES: Final = {
     200001: DeliveryFailure.BLOCKED,
     240000: DeliveryFailure.BLOCKED,
 }
-"""What Discord's codes mean. 10008 also comes if we send a message again that somebody has deleted."""
+"""Delivery failures by error code. Resending the nonce of a deleted message also gives 10008."""
 
 
 class DiscordApiError(GatewayError):
-    """`code` is Discord's own."""
+    """A request that Discord rejected. `code` is Discord's JSON error code."""
 
     def __init__(self, message: str, code: int, **more: Any) -> None:
         super().__init__(message, **more)
@@ -64,26 +64,28 @@ class DiscordApiError(GatewayError):
 
 
 class Unreadable(GatewayError):
-    """Discord did it, and we cannot read what it answered."""
+    """A response that cannot be parsed, although Discord carried out the request."""
 
 
 @contextmanager
 def translated() -> Iterator[None]:
-    """Around a call of Discord's Web API: raises GatewayError for whatever goes wrong."""
+    """Convert the exceptions of a Discord API call to `GatewayError`."""
     try:
         yield
-    except discord.RateLimited as limited:
-        raise GatewayError("rate limited", retry_after=limited.retry_after) from limited
-    except discord.HTTPException as refused:
-        raise _fault(refused) from refused
-    except (aiohttp.ClientConnectorError, ConnectionRefusedError) as away:
-        raise GatewayError("Discord cannot be reached", away=True) from away
-    except UNREADABLE as odd:
-        raise Unreadable(f"Discord's answer cannot be read: {odd!r}", fate=DeliveryOutcome.UNKNOWN) from odd
-    except CONNECTION_ERRORS as lost:
+    except discord.RateLimited as error:
+        raise GatewayError("rate limited", retry_after=error.retry_after) from error
+    except discord.HTTPException as error:
+        raise _fault(error) from error
+    except (aiohttp.ClientConnectorError, ConnectionRefusedError) as error:
+        raise GatewayError("Discord cannot be reached", away=True) from error
+    except UNREADABLE as error:
+        raise Unreadable(
+            f"Discord's answer cannot be read: {error!r}", fate=DeliveryOutcome.UNKNOWN
+        ) from error
+    except CONNECTION_ERRORS as error:
         raise GatewayError(
-            f"the connection was cut: {type(lost).__name__}", fate=DeliveryOutcome.UNKNOWN, away=True
-        ) from lost
+            f"the connection was cut: {type(error).__name__}", fate=DeliveryOutcome.UNKNOWN, away=True
+        ) from error
 
 
 def _fault(refused: discord.HTTPException) -> GatewayError:
@@ -94,8 +96,8 @@ def _fault(refused: discord.HTTPException) -> GatewayError:
         return GatewayError(message, fate=DeliveryOutcome.UNKNOWN, away=True)
     if refused.code == _TOO_FAST:
         return GatewayError(message, retry_after=retry_after(refused.response.headers) or _LATER)
-    hindrance = _HINDRANCES.get(refused.code)
-    # Without a code the answer is not from Discord, but from a server before it.
-    away = refused.status == 403 and refused.code == 0
-    permanent = (refused.status in (400, 403, 404) and refused.code != 0) or hindrance is not None
-    return DiscordApiError(message, refused.code, permanent=permanent, hindrance=hindrance, away=away)
+    failure = _HINDRANCES.get(refused.code)
+    # A response without an error code comes from a proxy in front of Discord.
+    is_unavailable = refused.status == 403 and refused.code == 0
+    permanent = (refused.status in (400, 403, 404) and refused.code != 0) or failure is not None
+    return DiscordApiError(message, refused.code, permanent=permanent, hindrance=failure, away=is_unavailable)

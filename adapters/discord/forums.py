@@ -1,4 +1,4 @@
-"""Forums hold posts, and no messages. A post says how its question stands: by a tag, else in its title."""
+"""Forum posts. A post shows its poll's status in a tag or, failing that, in its title."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from bot.rendering.truncation import truncate
 _CHANNEL: Final = "/channels/{channel_id}"
 _POSTS: Final = "/channels/{channel_id}/threads"
 _TAGS: Final = 5
-"""Of a post, at most."""
+"""Discord's limit on the tags of one post."""
 _IS_PINNED: Final = 1 << 1
 _STATES: Final[Mapping[Tone, Text]] = {
     Tone.OPEN: Text("Open"),
@@ -34,20 +34,23 @@ Call = Callable[..., Awaitable[Any]]
 
 
 class Forums:
-    """`call` asks Discord. It raises GatewayError."""
+    """Creation, status updates and deletion of forum posts.
+
+    `call_api` sends a request to Discord. Its `GatewayError` propagates unless a method says otherwise.
+    """
 
     def __init__(self, call: Call) -> None:
         self._call = call
         self._known: set[ChannelRef] = set()
         self._shown: dict[str, str] = {}
-        """How each post stands, as far as we have said it."""
+        """The status last shown on each post, by thread id."""
 
     def __contains__(self, channel: object) -> bool:
-        """Whether we know that it is one."""
+        """Return whether the channel is known to be a forum."""
         return channel in self._known
 
     async def begin(self, forum: ChannelRef, title: str, notice: Notice, view: MessageContent) -> str:
-        """A new post. Returns its id, which is also that of its first message."""
+        """Create a forum post and return its id, which is also the id of its first message."""
         self._known.add(forum)
         message = {
             "content": notice.line,
@@ -55,62 +58,72 @@ class Forums:
             "allowed_mentions": notice.mentions.to_dict(),
             "flags": discord.MessageFlags(suppress_notifications=view.is_silent).value,
         }
-        made = await self._call(
+        thread = await self._call(
             Route("POST", _POSTS, channel_id=forum.channel), {"name": title, "message": message}
         )
-        post = str(made["id"])
+        post_id = str(thread["id"])
         if view.is_pinned:
-            await self._change(post, {"flags": _IS_PINNED})
-        return post
+            await self._change(post_id, {"flags": _IS_PINNED})
+        return post_id
 
     async def show(self, post: ChannelRef, title: str, view: MessageContent, *, is_own: bool) -> None:
-        """Says in a post how its question stands. `is_own`: we began the post, so its title is ours. Other
-        threads have no tags, and stay as they are."""
+        """Show the content's status on a post, in a tag if possible.
+
+        Args:
+            post: The forum post or thread.
+            title: The post's title without a status.
+            content: The message whose status is shown.
+            is_own: Whether the bot created the post. Only then is the title used when tags are unavailable.
+        """
         if (tone := view.standing) is None:
             return
-        state = format_text(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
-        if self._shown.get(post.thread) == state:
+        status = format_text(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
+        if self._shown.get(post.thread) == status:
             return
         if not await self._tag(post, view, tone) and is_own:
-            said = state if tone in (Tone.DONE, Tone.NOT) else ""
-            await self._change(post.thread, {"name": truncate(f"{said}: {title}" if said else title, THREAD)})
-        self._shown[post.thread] = state
+            prefix = status if tone in (Tone.DONE, Tone.NOT) else ""
+            await self._change(
+                post.thread, {"name": truncate(f"{prefix}: {title}" if prefix else title, THREAD)}
+            )
+        self._shown[post.thread] = status
 
     async def _tag(self, post: ChannelRef, view: MessageContent, tone: Tone) -> bool:
-        """Returns whether a tag says it: the forum has one for each state, and we may set them."""
+        """Set the status tag. Return False unless the forum has a tag for every status and the bot may set it."""
         try:
             forum = await self._call(Route("GET", _CHANNEL, channel_id=post.channel))
-            names = {str(tag["name"]).casefold(): str(tag["id"]) for tag in forum.get("available_tags") or ()}
+            tag_ids = {
+                str(tag["name"]).casefold(): str(tag["id"]) for tag in forum.get("available_tags") or ()
+            }
             tags = {
-                each: names.get(format_text(word, view.reader, PLAIN).casefold())
-                or names.get(word.source.casefold())
-                for each, word in _STATES.items()
+                status: tag_ids.get(format_text(label, view.reader, PLAIN).casefold())
+                or tag_ids.get(label.source.casefold())
+                for status, label in _STATES.items()
             }
             if not all(tags.values()):
                 return False
-            there = await self._call(Route("GET", _CHANNEL, channel_id=post.thread))
+            thread = await self._call(Route("GET", _CHANNEL, channel_id=post.thread))
         except DiscordApiError:
             return False
-        others = [each for each in there.get("applied_tags") or () if each not in tags.values()]
-        new = [tags[tone]] if tone in tags else []
-        return await self._change(post.thread, {"applied_tags": [*new, *others][:_TAGS]})
+        other_tags = [tag_id for tag_id in thread.get("applied_tags") or () if tag_id not in tags.values()]
+        status_tags = [tags[tone]] if tone in tags else []
+        return await self._change(post.thread, {"applied_tags": [*status_tags, *other_tags][:_TAGS]})
 
     async def _change(self, post: str, changes: Mapping[str, Any]) -> bool:
-        """It is optional: returns whether we may."""
+        """Update a post. Return False if Discord rejects this permanently, because the change is optional."""
         try:
             await self._call(Route("PATCH", _CHANNEL, channel_id=post), dict(changes))
-        except DiscordApiError as refused:
-            if not refused.permanent:
+        except DiscordApiError as error:
+            if not error.permanent:
                 raise
             return False
         return True
 
     async def delete(self, post: str) -> bool:
-        """With all that was said in it. Returns whether we may."""
+        """Delete a post with all its messages. Return False if Discord rejects this permanently."""
         try:
             await self._call(Route("DELETE", _CHANNEL, channel_id=post))
-        except DiscordApiError as refused:
-            if not refused.permanent:
+        except DiscordApiError as error:
+            if not error.permanent:
                 raise
             return False
         return True

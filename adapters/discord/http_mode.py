@@ -1,4 +1,4 @@
-"""Takes interactions over HTTP, and checks their signatures."""
+"""Receiving interactions over HTTP, with signature verification."""
 
 from __future__ import annotations
 
@@ -19,35 +19,39 @@ from bot.ports import CheckResult, Clock
 log = logging.getLogger(__name__)
 
 OLDEST: Final = timedelta(minutes=5)
-"""Older requests are refused: somebody may repeat them."""
+"""Older requests are rejected, to limit replay attacks."""
 LARGEST: Final = 512 * 1024
 PATH: Final = "/discord/interactions"
 _PAGE: Final = "on the page General Information of your application"
 
 
 class Endpoint:
-    """Each interaction goes on to `on_interaction`. Its answer follows through Discord's Web API."""
+    """The HTTP endpoint that passes signed interactions to `on_interaction`.
+
+    Responses are sent separately, through Discord's REST API.
+    """
 
     def __init__(self, public_key: str, client: Callable[[], discord.Client | None], clock: Clock) -> None:
-        """`client` gives the one that is logged in."""
+        """Create the endpoint. `get_client` returns the logged-in client, or None if there is none."""
         self._key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(public_key))
         self._client = client
         self._clock = clock
 
     async def serve(self, arrived: HttpRequest) -> HttpResponse:
+        """Verify a request, then answer a ping or dispatch the interaction and return 202."""
         if len(arrived.body) > LARGEST:
             return HttpResponse(413)
-        if wrong := self._wrong(arrived):
-            log.warning(wrong, extra={"action": "bad_signature"})
+        if problem := self._wrong(arrived):
+            log.warning(problem, extra={"action": "bad_signature"})
             return HttpResponse(401)
         arrived.next_begins()
         try:
             payload = json.loads(arrived.body)
-            kind = int(payload["type"])
+            interaction_type = int(payload["type"])
         except (ValueError, KeyError, TypeError, RecursionError):
             log.warning("not an interaction", extra={"action": "odd_interaction"})
             return HttpResponse(400)
-        if kind == discord.InteractionType.ping.value:
+        if interaction_type == discord.InteractionType.ping.value:
             pong = {"type": discord.InteractionResponseType.pong.value}
             return HttpResponse(200, json.dumps(pong).encode(), "application/json")
         if (client := self._client()) is None:
@@ -56,7 +60,7 @@ class Endpoint:
         return HttpResponse(202)
 
     def _wrong(self, arrived: HttpRequest) -> str:
-        """What is wrong with the signature. Empty: it is right."""
+        """Return why the signature or its timestamp is invalid, or "" if both are valid."""
         timestamp = arrived.headers.get("x-signature-timestamp", "")
         try:
             signature = bytes.fromhex(arrived.headers.get("x-signature-ed25519", ""))
@@ -72,15 +76,16 @@ class Endpoint:
 def findings(
     application: discord.AppInfo, public_key: str | None, web_url: str | None
 ) -> Iterator[CheckResult]:
-    """Checks whether Discord sends interactions to us: to our address, or on our connection."""
-    sent_to = application.interactions_endpoint_url
+    """Check that the application's endpoint URL and public key match the configured mode.
+
+    The bot uses HTTP mode if `public_key` is set, and the WebSocket gateway otherwise.
+    """
+    endpoint_url = application.interactions_endpoint_url
     if public_key is None:
-        if sent_to:
-            wrong = (
-                f"Discord sends them to {sent_to}, and not on the connection where Convenor waits for them"
-            )
-            mend = f"Remove Interactions Endpoint URL {_PAGE}, or set DISCORD_PUBLIC_KEY."
-            yield CheckResult(_ABOUT, wrong, mend)
+        if endpoint_url:
+            problem = f"Discord sends them to {endpoint_url}, and not on the connection where Convenor waits for them"
+            remedy = f"Remove Interactions Endpoint URL {_PAGE}, or set DISCORD_PUBLIC_KEY."
+            yield CheckResult(_ABOUT, problem, remedy)
         return
     if application.verify_key.casefold() != public_key.casefold():
         yield CheckResult(
@@ -88,15 +93,17 @@ def findings(
             "it is not that of this application",
             f"Copy Public Key again: it is {_PAGE}.",
         )
-    address = f"{web_url or 'https://…'}{PATH}"
-    if not sent_to:
-        mend = f"Start Convenor, then set Interactions Endpoint URL to {address}, {_PAGE}."
+    expected_url = f"{web_url or 'https://…'}{PATH}"
+    if not endpoint_url:
+        remedy = f"Start Convenor, then set Interactions Endpoint URL to {expected_url}, {_PAGE}."
         yield CheckResult(
-            _ABOUT, "Discord does not send them to an address, and Convenor waits for them at one", mend
+            _ABOUT, "Discord does not send them to an address, and Convenor waits for them at one", remedy
         )
     else:
-        elsewhere = f", and not to {address}" if web_url is not None and sent_to != address else ""
-        yield CheckResult(_ABOUT, f"Discord sends them to {sent_to}{elsewhere}")
+        mismatch = (
+            f", and not to {expected_url}" if web_url is not None and endpoint_url != expected_url else ""
+        )
+        yield CheckResult(_ABOUT, f"Discord sends them to {endpoint_url}{mismatch}")
 
 
 _ABOUT: Final = "Discord's interactions"

@@ -1,4 +1,4 @@
-"""Reads what Discord says with each interaction: who, where, and what we may do there."""
+"""Extraction of the user, channel and permissions from a Discord interaction."""
 
 from __future__ import annotations
 
@@ -15,60 +15,73 @@ from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import MemberStatus
 from bot.rendering.formatter import sanitize
 
-ADMINISTRATOR, VIEW, SEND = 1 << 3, 1 << 10, 1 << 11
+VIEW, SEND = 1 << 10, 1 << 11
 NEEDED = {VIEW: "View Channel", SEND: "Send Messages"}
-"""The permissions that we need in a channel, with Discord's names."""
+"""The permission bits that the bot needs in a channel, with their names in Discord's settings."""
 
 
 @frozen
 class Interaction:
-    """What all interactions have in common. `data`: what was typed, pressed or filled in."""
+    """The details that all interaction types have in common."""
 
     id: int
     data: Mapping[str, Any]
+    """Discord's raw `data` object: the options, component or modal values."""
     account: AccountRef
     where: ChannelRef
     known: PlatformInfo
 
 
 def read(source: discord.Interaction) -> Interaction:
-    user, channel, theirs, ours = source.user, source.channel, source.permissions, source.app_permissions
+    """Extract the account, the channel and the user's and bot's permissions from an interaction."""
+    user, channel, user_permissions, bot_permissions = (
+        source.user,
+        source.channel,
+        source.permissions,
+        source.app_permissions,
+    )
     account = AccountRef(PLATFORM, "", str(user.id))
-    where, sighting, lacks = ChannelRef.private(account), None, ""
-    may_all = source.guild_id is None or ours.administrator
+    channel_ref, member_status, missing = ChannelRef.private(account), None, ""
+    is_unrestricted = source.guild_id is None or bot_permissions.administrator
     if isinstance(user, discord.Member):
-        sighting = MemberStatus(
+        member_status = MemberStatus(
             account, here=True, marks=internals.role_ids(user), lost=None, since=user.joined_at
         )
         if isinstance(channel, discord.Thread):
-            # A thread belongs to its channel, and a post to its forum. Discord reports other permissions there.
-            # Not all members could read what stands in a private one.
+            # A thread counts as part of its parent channel or forum, and Discord reports different
+            # permissions in it. A private thread is replaced by its parent, because not all members can read
+            # it.
             thread = "" if channel.is_private() else str(channel.id)
-            where = ChannelRef(PLATFORM, str(source.guild_id), str(channel.parent_id), thread)
+            channel_ref = ChannelRef(PLATFORM, str(source.guild_id), str(channel.parent_id), thread)
         else:
-            where = ChannelRef(PLATFORM, str(source.guild_id), str(source.channel_id))
-            lacks = "" if may_all else ", ".join(name for one, name in NEEDED.items() if not ours.value & one)
-    known = PlatformInfo(
+            channel_ref = ChannelRef(PLATFORM, str(source.guild_id), str(source.channel_id))
+            missing = (
+                ""
+                if is_unrestricted
+                else ", ".join(name for bit, name in NEEDED.items() if not bot_permissions.value & bit)
+            )
+    platform_info = PlatformInfo(
         name=sanitize(user.display_name),
-        sighting=sighting,
+        sighting=member_status,
         picks_roles=source.guild_id is not None,
         locale=locale_of(source),
-        administrator=theirs.administrator or theirs.manage_guild,
-        may_start=theirs.administrator or theirs.manage_channels,
+        administrator=user_permissions.administrator or user_permissions.manage_guild,
+        may_start=user_permissions.administrator or user_permissions.manage_channels,
         channel=sanitize(getattr(channel, "name", None) or ""),
-        lacks=lacks,
-        rings_roles=may_all or ours.mention_everyone,  # Else a role that is closed to mentions stays silent.
-        may_pin=may_all or ours.pin_messages,
+        lacks=missing,
+        # Without this permission, mentioning a non-mentionable role notifies nobody.
+        rings_roles=is_unrestricted or bot_permissions.mention_everyone,
+        may_pin=is_unrestricted or bot_permissions.pin_messages,
         takes_no_messages=isinstance(channel, discord.ForumChannel),
     )
-    return Interaction(source.id, source.data or {}, account, where, known)
+    return Interaction(source.id, source.data or {}, account, channel_ref, platform_info)
 
 
 def locale_of(source: discord.Interaction) -> str:
-    """Such as "pt-BR"."""
+    """Return the user's Discord locale, such as "pt-BR"."""
     return str(source.locale.value)
 
 
 def name_of(member: Mapping[str, Any], user: Mapping[str, Any]) -> str:
-    """Of somebody whom discord.py has not read for us."""
+    """Return the sanitised nickname, global name or username from raw member and user payloads."""
     return sanitize(str(member.get("nick") or user.get("global_name") or user.get("username") or ""))

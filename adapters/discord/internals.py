@@ -1,7 +1,7 @@
-"""All that we use of discord.py beyond its documentation. Each function says why.
+"""All uses of undocumented discord.py features, each with its reason.
 
-No other file of the adapters may do that: `tests/adapters/test_libraries.py` holds it. So if a new version of
-discord.py breaks something, look here first. Of Slack's libraries we use nothing private.
+No other adapter module may use library internals; `tests/adapters/test_libraries.py` enforces this. Look
+here first if a discord.py upgrade breaks something. The Slack adapter uses no private APIs.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ __all__ = ["Route", "guard_parsers", "hear_interaction", "request", "role_ids", 
 log = logging.getLogger(__name__)
 
 _INTERACTION: Final = "INTERACTION_CREATE"
-_CHANNEL_TYPES: Final = frozenset(each.value for each in discord.ChannelType)
+_CHANNEL_TYPES: Final = frozenset(channel_type.value for channel_type in discord.ChannelType)
 _USER: Final = {"username": "", "discriminator": "0", "avatar": None}
 _CHANNEL: Final = {
     "name": "", "position": 0, "parent_id": None, "owner_id": 0, "recipients": [], "available_tags": [],
@@ -27,39 +27,44 @@ _CHANNEL: Final = {
     "thread_metadata": {"archived": False, "auto_archive_duration": 0, "archive_timestamp": None},
 }  # fmt: skip
 _MAY_ALL: Final = discord.Permissions(administrator=True).value
-"""If Discord does not say what we may do, we warn of nothing."""
+"""The default if Discord omits the bot's permissions, so that no false warning is shown."""
 _DATA: Final = {"custom_id": "", "component_type": 0, "components": []}
 
-# We need no voice. Without this, the log complains at each start.
+# The bot does not use voice. This silences the warnings logged at every start.
 discord.VoiceClient.warn_nacl = discord.VoiceClient.warn_dave = False
 
 
 def guard_parsers(client: discord.Client) -> None:
-    """An event that discord.py cannot read would end the connection. In 2019, one missing field of emoji did that to
-    many bots (its issues 2423 and 2429)."""
+    """Wrap discord.py's event parsers, so that a malformed event is logged and the connection survives.
 
-    def guarded(event: str, parse: Callable[[Any], None]) -> Callable[[Any], None]:
-        def read(data: Any) -> None:
+    In 2019, one missing emoji field disconnected many bots (discord.py issues 2423 and 2429).
+    """
+
+    def guard(event: str, parse: Callable[[Any], None]) -> Callable[[Any], None]:
+        def parse_safely(data: Any) -> None:
             try:
                 parse(_with_defaults(data) if event == _INTERACTION else data)
             except Exception as error:
-                # The traceback of an interaction could quote what somebody typed.
-                name, is_traced = type(error).__name__, event != _INTERACTION
+                # An interaction's traceback could contain user input.
+                name, log_traceback = type(error).__name__, event != _INTERACTION
                 log.exception(
-                    "cannot read %s: %s", event, name, exc_info=is_traced, extra={"action": "odd_event"}
+                    "cannot read %s: %s", event, name, exc_info=log_traceback, extra={"action": "odd_event"}
                 )
 
-        return read
+        return parse_safely
 
     parsers = client._connection.parsers
-    parsers.update({event: guarded(event, parse) for event, parse in parsers.items()})
+    parsers.update({event: guard(event, parse) for event, parse in parsers.items()})
 
 
 def _with_defaults(payload: Mapping[str, Any]) -> dict[str, Any]:
-    """discord.py needs fields that we do not. Of 12 odd interactions it reads 6 by itself, and with these all."""
+    """Fill in the interaction fields that discord.py requires but the bot does not need.
+
+    Without these defaults, discord.py parsed only 6 of 12 unusual interactions.
+    """
     member, channel = payload.get("member") or {}, payload.get("channel") or {}
     user = {**_USER, **(member.get("user") or payload["user"])}
-    kind = channel.get("type")
+    channel_type = channel.get("type")
     return {
         "version": 1,
         "attachment_size_limit": 0,
@@ -79,40 +84,46 @@ def _with_defaults(payload: Mapping[str, Any]) -> dict[str, Any]:
             **_CHANNEL,
             "id": payload.get("channel_id") or 0,
             **channel,
-            "type": kind if kind in _CHANNEL_TYPES else discord.ChannelType.text.value,
+            "type": channel_type if channel_type in _CHANNEL_TYPES else discord.ChannelType.text.value,
         },
     }
 
 
 def hear_interaction(client: discord.Client, payload: Mapping[str, Any]) -> None:
-    """discord.py takes no interactions over HTTP. This one is treated as if it came on the connection."""
+    """Dispatch an HTTP interaction as if it had arrived on the gateway. discord.py has no HTTP mode."""
     client._connection.parsers[_INTERACTION](payload)
 
 
 def role_ids(member: discord.Member) -> frozenset[str]:
-    """`Member.roles` leaves out roles that are not in the cache. Over HTTP those are all, and nobody could vote."""
+    """Return the ids of all of a member's roles.
+
+    `Member.roles` omits uncached roles. In HTTP mode no roles are cached, so nobody could vote.
+    """
     return frozenset(map(str, member._roles))
 
 
 async def request(client: discord.Client, route: Route, **more: Any) -> Any:
-    """Any call of Discord's Web API, within discord.py's limits. We need it for two things:
+    """Send a raw request to Discord's REST API through discord.py's rate limiter.
 
-    - Commands. discord.py's tree wants a function with typed parameters for each. Ours are declared for all platforms.
-    - Threads, forums, events and roles, of which we have only ids. discord.py would first fetch each of them.
+    This is needed for two things:
+
+    - Commands. discord.py's command tree needs a typed function for each command, but ours are declared
+      once for all platforms.
+    - Threads, forums, events and roles. We have only their ids, and discord.py would fetch each one first.
     """
     return await client.http.request(route, **more)
 
 
 def use_api(url: str) -> None:
-    """Calls go to this address in place of discord.com. `proxy=` cannot do that: it only forwards."""
+    """Send all API requests to `url` instead of discord.com. The `proxy` option can only forward them."""
     Route.BASE = f"{url}/api/v10"
 
 
 def use_gateway(client: discord.Client, url: str) -> None:
-    """Connections go to this address, wherever Discord says that its gateway is."""
+    """Connect to the gateway at `url`, whatever address Discord announces."""
     connect = client.http.ws_connect
 
-    async def there(named: str, **more: Any) -> Any:
-        return await connect(str(yarl.URL(url).update_query(yarl.URL(named).query)), **more)
+    async def connect_to_override(announced_url: str, **kwargs: Any) -> Any:
+        return await connect(str(yarl.URL(url).update_query(yarl.URL(announced_url).query)), **kwargs)
 
-    client.http.ws_connect = there  # type: ignore[method-assign,assignment]
+    client.http.ws_connect = connect_to_override  # type: ignore[method-assign,assignment]

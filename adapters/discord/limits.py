@@ -1,27 +1,24 @@
-"""Discord's limits, from its documentation. discord.py does not check all of them."""
+"""Discord's documented limits, not all of which discord.py checks. Lengths are in characters."""
 
 from __future__ import annotations
 
 from typing import Final
 
 TEXT: Final = 4000
-"""Characters of all texts in a message together."""
+"""The combined length of all text components in a message."""
 CONTENT: Final = 2000
-"""Characters of an ordinary message."""
+"""The length of a plain message's `content`."""
 ROWS: Final = 5
-"""Rows of buttons below an ordinary message."""
+"""The number of action rows in a plain message."""
 NOTICE: Final = 300
-"""Characters of the line for notifications. Phones show fewer."""
+"""The length of the notification line. Phones show less than this."""
 COMPONENTS: Final = 40
-"""Components of a message, also those inside others."""
+"""The number of components in a message, including nested ones."""
 ROW: Final = 5
-"""Buttons in a row."""
 LABEL: Final = 80
-"""Characters on a button."""
 CUSTOM_ID: Final = 100
 NONCE: Final = 25
 THREAD: Final = 100
-"""Characters of the name of a thread."""
 
 MODAL_TITLE: Final = 45
 MODAL_FIELDS: Final = 5
@@ -29,22 +26,22 @@ FIELD_LABEL: Final = 45
 FIELD_ABOUT: Final = 100
 FIELD_TEXT: Final = 4000
 PLACEHOLDER: Final = 150
-"""Characters on a menu before something is picked."""
+"""The length of a select menu's placeholder."""
 CHOICES: Final = 25
-"""Choices in a menu, an option or autocomplete."""
+"""The number of choices in a select menu, a command option or an autocomplete response."""
 SECOND_MENU: Final = "+"
-"""The prefix of the menu that holds the further choices. Custom ids must be unique within a message."""
+"""The custom id prefix of an overflow select menu. Custom ids must be unique within a message."""
 TICKS: Final = 10
-"""Radio buttons, or ticks, in one field."""
+"""The number of options in a radio group or checkbox group."""
 CHOICE: Final = 100
-"""Characters of a choice: its name, its value."""
+"""The length of a choice's name, and of its value."""
 
 NAME: Final = 32
-"""Characters of a command or an option."""
+"""The length of a command or option name."""
 ABOUT: Final = 100
+"""The length of a command or option description."""
 OPTION_TEXT: Final = 6000
-"""Characters that an option takes."""
-ABOUT_PICTURE = 1024
+"""The length of a string option's value."""
+ABOUT_PICTURE: Final = 1024
+"""The length of an image's description."""
 FILE: Final = 10_000_000
-"""Bytes of a file that is sent along."""
-"""Characters that describe a picture."""

@@ -1,6 +1,7 @@
-"""Everything that we listen to in Discord: discord.py's client, with one method for each event.
+"""The discord.py client and its event listeners.
 
-Commands, presses and forms arrive in `on_interaction`. Their answers leave through `answers.py`.
+Commands, component clicks and modal submissions arrive in `on_interaction`. Their responses are sent by
+`responses.py`.
 """
 
 from __future__ import annotations
@@ -24,15 +25,17 @@ from bot.ports import Clock
 log = logging.getLogger(__name__)
 
 ENDING: Final = 10.0
-"""Seconds to finish answers when we stop."""
+"""How long to wait for responses in progress during shutdown."""
 
 
 class Client(discord.AutoShardedClient):
-    """Hears only of servers that we are in, keeps no members or messages, and pings nobody. It opens as many
-    connections as Discord recommends: each serves up to 2,500 servers."""
+    """A client that receives only guild events, caches no members or messages, and pings nobody by default.
+
+    It opens as many shards as Discord recommends. Each shard serves up to 2,500 guilds.
+    """
 
     def __init__(self, clock: Clock | None = None) -> None:
-        """`clock` hears what time it is at Discord."""
+        """Create the client. If `clock` is given, it is told the time in Discord's Date headers."""
         trace = RateLimiter().trace
         super().__init__(
             intents=discord.Intents(guilds=True),
@@ -48,6 +51,8 @@ class Client(discord.AutoShardedClient):
 
 
 class Listeners(Client):
+    """The client that passes interactions and guild events to the adapter."""
+
     def __init__(
         self,
         reception: InteractionDispatcher[Any],
@@ -60,42 +65,54 @@ class Listeners(Client):
         self._answering: set[asyncio.Task[Any]] = set()
 
     async def on_interaction(self, interaction: discord.Interaction) -> None:
-        """No `View` waits for a press: each button carries all that it means, so it works after a restart."""
+        """Dispatch an interaction, and track its task so that shutdown can wait for it.
+
+        No `View` listens for clicks. Each custom id holds its full payload, so buttons survive a restart.
+        """
         if (task := asyncio.current_task()) is not None:
             self._answering.add(task)
             task.add_done_callback(self._answering.discard)
         await self._reception.answer(interaction)
 
     async def on_guild_role_delete(self, role: discord.Role) -> None:
+        """Report the deleted role to the engine."""
         self._place.role_deleted(role.guild.id, role.id)
 
-    # After these we may perhaps write where we could not.
+    # Each of the following events may have restored the bot's permission to post.
 
     async def on_guild_available(self, guild: discord.Guild) -> None:
+        """Retry blocked channels when a guild becomes available."""
         self._place.permissions_changed(guild.id)
 
     async def on_guild_join(self, guild: discord.Guild) -> None:
+        """Retry blocked channels when the bot joins a guild."""
         self._place.permissions_changed(guild.id)
 
     async def on_guild_role_update(self, before: discord.Role, after: discord.Role) -> None:
+        """Retry blocked channels when a role changes."""
         self._place.permissions_changed(after.guild.id)
 
     async def on_guild_channel_update(self, before: object, after: discord.abc.GuildChannel) -> None:
+        """Retry blocked channels when a channel changes."""
         self._place.permissions_changed(after.guild.id)
 
     async def on_member_update(self, before: discord.Member, after: discord.Member) -> None:
-        """Of members we hear only of ourselves."""
+        """Retry blocked channels when the bot's own roles change. No other member's updates are received."""
         self._place.permissions_changed(after.guild.id)
 
     async def on_error(self, event: str, /, *given: Any, **more: Any) -> None:
+        """Pass a listener's exception to `report_error`."""
         await self.failed(sys.exception(), given[0] if event == "on_interaction" else None)
 
     async def failed(self, error: BaseException | None, interaction: discord.Interaction | None) -> None:
-        """Whatever a listener raises ends here. The person reads the reference that stands in the log."""
+        """Log a listener's error, and show the user its log reference.
+
+        A response that could not be delivered is only logged.
+        """
         if isinstance(error, discord.HTTPException) and error.status == 400 and error.code != ANSWERED:
             reference = log_error(log, f"Discord refuses an answer: {error.text}", "answer_refused")
         elif isinstance(error, (discord.HTTPException, *CONNECTION_ERRORS)):
-            # The person sees an error of Discord's. What they asked for was done.
+            # The request was executed, but the user sees Discord's own error message.
             log.warning("answer lost: %s", type(error).__name__, extra={"action": "answer_lost"})
             return
         else:
@@ -104,7 +121,7 @@ class Listeners(Client):
             await responses.say(interaction, render_error_notice(reference))
 
     async def close(self) -> None:
-        """Takes nothing more, and finishes the answers that were begun: they need this client's session."""
+        """Stop receiving events, finish the responses in progress, then close the HTTP session that they use."""
         if self._answering:
             await asyncio.gather(*(shard.disconnect() for shard in self.shards.values()))
         if self._answering:

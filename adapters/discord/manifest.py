@@ -1,32 +1,35 @@
-"""Our commands as Discord wants them: the short names, `/wg` for any typed line, and the menu of a
-message."""
+"""Application command definitions: slash commands, `/wg` for any command line, and context menus."""
 
 from __future__ import annotations
-
 import json
-from collections.abc import Iterator, Mapping
-from typing import Any, Final
-
+from collections.abc import Iterator
+from collections.abc import Mapping
+from typing import Any
+from typing import Final
 from adapters.discord.command_mentions import LINE
-from adapters.discord.limits import ABOUT, CHOICE, NAME, OPTION_TEXT
+from adapters.discord.limits import ABOUT
+from adapters.discord.limits import CHOICE
+from adapters.discord.limits import NAME
+from adapters.discord.limits import OPTION_TEXT
 from adapters.discord.markup import PLAIN
 from bot.framework.buttons import map_slash_names
 from bot.framework.commands import Shortcut
-from bot.framework.params import (
-    BoolParam,
-    ChoiceParam,
-    CustomParam,
-    DateTimeParam,
-    EntityParam,
-    ListParam,
-    LongTextParam,
-    PersonParam,
-    TextParam,
-)
-from bot.framework.signature import CommandSignature, Param
+from bot.framework.params import BoolParam
+from bot.framework.params import ChoiceParam
+from bot.framework.params import CustomParam
+from bot.framework.params import DateTimeParam
+from bot.framework.params import EntityParam
+from bot.framework.params import ListParam
+from bot.framework.params import LongTextParam
+from bot.framework.params import PersonParam
+from bot.framework.params import TextParam
+from bot.framework.signature import CommandSignature
+from bot.framework.signature import Param
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
-from bot.i18n.catalog import find_language, translate
+from bot.i18n import LazyText
+from bot.i18n import Text
+from bot.i18n.catalog import find_language
+from bot.i18n.catalog import translate
 from bot.models.interactions import UserLocale
 from bot.parse.command_finder import ROOT
 from bot.rendering.formatter import format_text
@@ -39,46 +42,49 @@ _LOCALES: Final = (
     "bg cs da de el en-GB en-US es-419 es-ES fi fr hi hr hu id it ja ko lt nl no pl pt-BR ro ru sv-SE th tr uk vi"
     " zh-CN"
 ).split()
-"""Discord's own languages. Arabic is none of them."""
+"""Locales that Discord supports. Arabic is not one of them."""
 _EVERYBODY: Final = {"integration_types": [0], "default_member_permissions": None}
-"""Everybody sees the commands. Each command checks itself what a person may do."""
+"""Commands are visible to all members, because each command checks permissions itself."""
 _ROOT_ABOUT: Final = Text("Type any command: poll P-1 close")
 _LINE_ABOUT: Final = Text("a command, or nothing for your inbox")
 
 
 @frozen
 class Declared:
-    """What we tell Discord, and what its names mean for us."""
+    """The commands to register with Discord, and the mappings from their names back to ours."""
 
     payload: tuple[dict[str, Any], ...]
     paths: Mapping[str, str]
-    """Paths of our commands by the names in Discord's list."""
+    """Command paths by slash command name."""
     menu: Mapping[str, CommandSignature]
-    """Commands for the text of a message, by their names in its menu."""
+    """Signatures of the message context menu commands, by menu label."""
     specs: Mapping[str, CommandSignature]
-    """By paths."""
+    """All command signatures, by path."""
 
 
 def declared(specs: Mapping[str, CommandSignature]) -> Declared:
-    short = map_slash_names(specs.values())
-    shortcuts = {spec.command.find_entry_point(Shortcut): spec for spec in specs.values()}
-    menu = {shortcut.name: spec for shortcut, spec in shortcuts.items() if shortcut and shortcut.message}
-    line = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
+    """Build the application command definitions from command signatures keyed by path."""
+    slash_commands = map_slash_names(specs.values())
+    shortcuts = {signature.command.find_entry_point(Shortcut): signature for signature in specs.values()}
+    menus = {
+        shortcut.name: signature for shortcut, signature in shortcuts.items() if shortcut and shortcut.message
+    }
+    line_option = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
     payload = (
         *(
-            _command(name, spec.command.description, [*map(_option, spec.form_params)])
-            for name, spec in short.items()
+            _command(name, signature.command.description, [*map(_option, signature.form_params)])
+            for name, signature in slash_commands.items()
         ),
-        _command(ROOT, _ROOT_ABOUT, [line]),
-        *map(_menu, menu),
+        _command(ROOT, _ROOT_ABOUT, [line_option]),
+        *map(_menu, menus),
     )
-    paths = {name: spec.path for name, spec in short.items()}
-    by_menu = {name.source: spec for name, spec in menu.items()}
-    return Declared(payload, {**paths, ROOT: ROOT}, by_menu, specs)
+    paths = {name: signature.path for name, signature in slash_commands.items()}
+    context_menus = {name.source: signature for name, signature in menus.items()}
+    return Declared(payload, {**paths, ROOT: ROOT}, context_menus, specs)
 
 
 def manifest(specs: Mapping[str, CommandSignature]) -> str:
-    """The same for people to read."""
+    """Format the application command definitions as indented JSON."""
     return json.dumps(declared(specs).payload, ensure_ascii=False, indent=2)
 
 
@@ -87,23 +93,25 @@ def _command(name: str, about: Text, options: list[dict[str, Any]]) -> dict[str,
 
 
 def _option(param: Param) -> dict[str, Any]:
-    """No option is required: a command alone opens its form."""
-    made: dict[str, Any] = {"type": STRING, **_name(param.name), **_about(param.kind.description)}
+    """Build a command option. None is required, because a command without arguments opens its form."""
+    option: dict[str, Any] = {"type": STRING, **_name(param.name), **_about(param.kind.description)}
     match param.kind:
         case BoolParam():
-            made["type"] = BOOLEAN
+            option["type"] = BOOLEAN
         case ChoiceParam() as choice:
             labels = dict(choice.labels)
-            made["choices"] = [_choice(each.value, labels.get(each)) for each in labels or choice.choices]
+            option["choices"] = [
+                _choice(member.value, labels.get(member)) for member in labels or choice.choices
+            ]
         case EntityParam() | PersonParam() | DateTimeParam(lasts=None):
-            made["autocomplete"] = True
+            option["autocomplete"] = True
         case TextParam() | LongTextParam() | CustomParam():
-            made["max_length"] = min(param.kind.max_length, OPTION_TEXT)
-        case ListParam() as many:
-            made["max_length"] = min(many.max_items * (many.max_length + 3), OPTION_TEXT)
+            option["max_length"] = min(param.kind.max_length, OPTION_TEXT)
+        case ListParam() as list_param:
+            option["max_length"] = min(list_param.max_items * (list_param.max_length + 3), OPTION_TEXT)
         case _:
-            made["max_length"] = 200
-    return made
+            option["max_length"] = 200
+    return option
 
 
 def _choice(value: str, label: Text | None) -> dict[str, Any]:
@@ -131,20 +139,20 @@ def _about(words: LazyText) -> dict[str, Any]:
 
 
 def _name(option: str) -> dict[str, Any]:
-    """People read it in their language. Discord sends us the English one."""
+    """Build an option's name and its translations. Interactions always carry the English name."""
     names = {locale: translate(f"{option}:", language).removesuffix(":") for locale, language in _locales()}
     return {"name": option, "name_localizations": names}
 
 
 def _translations(words: LazyText, most: int) -> dict[str, str]:
-    """English is among them: else Discord falls back in odd ways."""
+    """Translate a text for each locale, including English, without which Discord falls back unpredictably."""
     return {locale: truncate(_line(words, language), most) for locale, language in _locales()}
 
 
 def _locales() -> Iterator[tuple[str, str]]:
-    """Each of Discord's languages that we speak, and our name for it."""
-    known = ((locale, find_language(locale)) for locale in _LOCALES)
-    return ((locale, language) for locale, language in known if language)
+    """Yield each Discord locale that has a translation, with our language code for it."""
+    pairs = ((locale, find_language(locale)) for locale in _LOCALES)
+    return ((locale, language) for locale, language in pairs if language)
 
 
 def _line(words: LazyText, language: str) -> str:

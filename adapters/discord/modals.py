@@ -1,4 +1,4 @@
-"""Our forms as Discord's modals, and what people filled in."""
+"""Rendering of forms as Discord modals, and parsing of submitted values."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from bot.rendering.formatter import format_short_date, format_text
 from bot.rendering.truncation import format_one_line, truncate
 
 MARK: Final = "form~"
-"""The custom id of a modal begins so. The key of its draft follows, so a restart loses nothing."""
+"""The prefix of a modal's custom id. The draft's key follows, so that open modals survive a restart."""
 _MENTIONS: Final = {
     discord.ComponentType.user_select.value: "<@{}>",
     discord.ComponentType.role_select.value: "<@&{}>",
@@ -42,32 +42,34 @@ _ANY_DATE: Final = Text("Such as friday 15:00, or in 3 days.")
 
 
 def modal(form: Form, hints: CommandMentions = UNTOLD) -> ui.Modal:
-    """Its button has Discord's own text."""
+    """Render a form as a modal with at most five components. Discord provides the submit button's label."""
     custom_id = MARK + form.draft
     assert len(custom_id) <= CUSTOM_ID
-    shown = _shown(form.fields)[:MODAL_FIELDS]
-    text = _text_above(form, shown, hints) if len(shown) < MODAL_FIELDS else ""
-    labels = disambiguate_labels([field.label for field in shown], partial(_label, reader=form.reader))
-    made = ui.Modal(
+    visible_fields = _shown(form.fields)[:MODAL_FIELDS]
+    text = _text_above(form, visible_fields, hints) if len(visible_fields) < MODAL_FIELDS else ""
+    labels = disambiguate_labels(
+        [field.label for field in visible_fields], partial(_label, reader=form.reader)
+    )
+    discord_modal = ui.Modal(
         title=truncate(_line(form.question or form.title, form.reader), MODAL_TITLE), custom_id=custom_id
     )
     if text:
-        made.add_item(ui.TextDisplay(text))
-    for field, label in zip(shown, labels, strict=True):
-        made.add_item(_field(field, label, form.reader))
-    made.stop()  # Else discord.py would keep it in memory, and wait for it.
-    return made
+        discord_modal.add_item(ui.TextDisplay(text))
+    for field, label in zip(visible_fields, labels, strict=True):
+        discord_modal.add_item(_field(field, label, form.reader))
+    discord_modal.stop()  # Otherwise discord.py would keep the modal in memory and wait for its submission.
+    return discord_modal
 
 
 def _text_above(form: Form, shown: Sequence[FormField], hints: CommandMentions) -> str:
-    """The text above the fields: faults without a field, and values that do not fit into one."""
+    """Format the text above the fields: notes on omitted fields, and errors not shown in full at a field."""
     markup = DiscordMarkup(hints)
 
-    def line(words: LazyText) -> str:
-        return " ".join(format_text(words, form.reader, markup).split())
+    def format_markdown(text: LazyText) -> str:
+        return " ".join(format_text(text, form.reader, markup).split())
 
     lines = [
-        line(
+        format_markdown(
             Text(
                 "{name}: what you typed is kept, {count} characters.",
                 name=field.label,
@@ -77,18 +79,20 @@ def _text_above(form: Form, shown: Sequence[FormField], hints: CommandMentions) 
         for field in form.fields
         if field not in shown
     ]
-    fitting = [
+    inline_errors = [
         field.fault for field in shown if field.fault and len(_line(field.fault, form.reader)) <= FIELD_ABOUT
     ]
-    lines += [line(fault.text) for fault in form.faults if fault.text not in fitting]
+    lines += [format_markdown(error.text) for error in form.faults if error.text not in inline_errors]
     return truncate("\n".join(lines), TEXT)
 
 
 def _shown(fields: Sequence[FormField]) -> Sequence[FormField]:
-    """Leaves out fields with values that are too long for Discord: the draft keeps them. Those with a fault
-    stay, since people have to change them."""
-    fitting = [field for field in fields if len(field.value) <= FIELD_TEXT or field.fault is not None]
-    return fitting or fields
+    """Omit fields whose value is too long for a text input. The draft keeps those values.
+
+    A field with an error is always shown, because the user has to correct it.
+    """
+    visible_fields = [field for field in fields if len(field.value) <= FIELD_TEXT or field.fault is not None]
+    return visible_fields or fields
 
 
 def _label(words: LazyText, reader: UserLocale) -> str:
@@ -100,58 +104,62 @@ def _field(field: FormField, label: str, reader: UserLocale) -> ui.Label[Any]:
     hint = (
         field.fault or field.hint or (_ANY_DATE if field.input in (FieldType.DATE, FieldType.DAY) else None)
     )
-    about = truncate(_line(hint, reader), FIELD_ABOUT) if hint else None
-    return ui.Label(text=label, description=about, component=_component(field, reader))
+    description = truncate(_line(hint, reader), FIELD_ABOUT) if hint else None
+    return ui.Label(text=label, description=description, component=_component(field, reader))
 
 
 def _component(field: FormField, reader: UserLocale) -> ui.Item[Any]:
-    picked = (
+    selected = (
         field.value,
         *(split_list(field.value) if field.input in (FieldType.SEVERAL, FieldType.TICKS) else ()),
     )
     choices = field.choices[:CHOICES]
 
-    def options(kind: Callable[..., _Option]) -> list[_Option]:
+    def make_options(option_class: Callable[..., _Option]) -> list[_Option]:
         return [
-            kind(
+            option_class(
                 label=format_one_line(choice.label, reader, CHOICE),
                 value=choice.value,
                 description=format_one_line(choice.about, reader, CHOICE) if choice.about else None,
-                default=choice.value in picked,
+                default=choice.value in selected,
             )
             for choice in choices
         ]
 
-    named: dict[str, Any] = {"custom_id": field.name, "required": field.required}
-    several: dict[str, Any] = {**named, "min_values": int(field.required)}
-    users = [account.user for account in field.accounts if account.platform == PLATFORM]
+    common: dict[str, Any] = {"custom_id": field.name, "required": field.required}
+    select_kwargs: dict[str, Any] = {**common, "min_values": int(field.required)}
+    user_ids = [account.user for account in field.accounts if account.platform == PLATFORM]
     match field.input:
         case FieldType.MENU:
-            return ui.Select(**several, options=options(discord.SelectOption))
+            return ui.Select(**select_kwargs, options=make_options(discord.SelectOption))
         case FieldType.SEVERAL:
-            return ui.Select(**several, options=options(discord.SelectOption), max_values=len(choices))
+            return ui.Select(
+                **select_kwargs, options=make_options(discord.SelectOption), max_values=len(choices)
+            )
         case FieldType.ROLES:
-            return ui.RoleSelect(**several, max_values=CHOICES)
+            return ui.RoleSelect(**select_kwargs, max_values=CHOICES)
         case FieldType.RADIO:
-            return ui.RadioGroup(**named, options=options(discord.RadioGroupOption))
+            return ui.RadioGroup(**common, options=make_options(discord.RadioGroupOption))
         case FieldType.TICKS:
             return ui.CheckboxGroup(
-                **several, options=options(discord.CheckboxGroupOption), max_values=len(choices)
+                **select_kwargs, options=make_options(discord.CheckboxGroupOption), max_values=len(choices)
             )
-        case FieldType.PERSON | FieldType.PEOPLE if users or not field.value:
-            most = CHOICES if field.input is FieldType.PEOPLE else 1
+        case FieldType.PERSON | FieldType.PEOPLE if user_ids or not field.value:
+            limit = CHOICES if field.input is FieldType.PEOPLE else 1
             return ui.UserSelect(
-                **several, max_values=most, default_values=[discord.Object(each) for each in users]
+                **select_kwargs,
+                max_values=limit,
+                default_values=[discord.Object(user_id) for user_id in user_ids],
             )
         case _:
-            most = min(field.most, FIELD_TEXT)
-            value = _date(field, reader) if field.at is not None else field.value[:most]
+            limit = min(field.most, FIELD_TEXT)
+            value = _date(field, reader) if field.at is not None else field.value[:limit]
             style = discord.TextStyle.paragraph if field.input is FieldType.LONG else discord.TextStyle.short
-            return ui.TextInput(**named, style=style, max_length=most, default=value or None)
+            return ui.TextInput(**common, style=style, max_length=limit, default=value or None)
 
 
 def _date(field: FormField, reader: UserLocale) -> str:
-    """What people would type for a date. Discord has no calendar."""
+    """Format a date field's value as text, because Discord has no date picker."""
     assert field.at is not None
     is_day = field.input is FieldType.DAY or field.value in dict(DATES)
     return format_short_date(ShortDay(field.at) if is_day else ShortDateTime(field.at), reader)
@@ -162,16 +170,18 @@ def _line(words: LazyText, reader: UserLocale) -> str:
 
 
 def submitted(components: Any) -> dict[str, str]:
-    """The value of each field, as people would type it."""
-    given: dict[str, str] = {}
-    for outer in components if isinstance(components, list) else ():
-        match outer:
-            case {"component": {"type": sort, "custom_id": str(name), "values": [*values]}}:
-                picked = [value for value in values if isinstance(value, str)]
-                given[name] = join_list(_MENTIONS.get(sort, "{}").format(value) for value in picked)
+    """Return each submitted field's value as command text, by field name. Malformed parts are skipped."""
+    arguments: dict[str, str] = {}
+    for label in components if isinstance(components, list) else ():
+        match label:
+            case {"component": {"type": component_type, "custom_id": str(name), "values": [*values]}}:
+                selected = [value for value in values if isinstance(value, str)]
+                arguments[name] = join_list(
+                    _MENTIONS.get(component_type, "{}").format(value) for value in selected
+                )
             case {"component": {"custom_id": str(name), **inner}}:
                 value = inner.get("value")
-                given[name] = value if isinstance(value, str) else ""
+                arguments[name] = value if isinstance(value, str) else ""
             case _:
                 continue
-    return given
+    return arguments

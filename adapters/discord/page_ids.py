@@ -1,4 +1,4 @@
-"""Where the pages of a message are, and the marks by which we find them again."""
+"""Message ids of multi-page messages, and the markers that identify pages in a channel's history."""
 
 from __future__ import annotations
 
@@ -10,14 +10,21 @@ from adapters.common.pagination import MAX_PAGES
 from bot.frozen import frozen
 
 MAX_PRIVATE_PAGES: Final = 2 * MAX_PAGES
-"""An ordinary message holds half the text of a card."""
+"""A plain message holds half as much text as a card, so a direct message may have twice as many pages."""
 _IN_THREAD, _BELOW = "+", "."
 
 
 @frozen
 class PageIds:
-    """The ids of the pages. `1` is one message. `1+2.3` has two more pages in its thread, which has the id of
-    the first. `1.2.3` has them in the channel. `1+` stays one message for ever."""
+    """The Discord message ids of a message's pages.
+
+    The string forms are:
+
+    - `1`: a single message.
+    - `1+2.3`: two more pages in the thread of message 1, which has the same id.
+    - `1.2.3`: two more pages in the channel.
+    - `1+`: a single message that never gains pages.
+    """
 
     first: str
     rest: tuple[str, ...] = ()
@@ -32,45 +39,53 @@ class PageIds:
 
     @classmethod
     def parse(cls, text: str) -> Self:
+        """Parse the string form."""
         first, threaded, rest = text.partition(_IN_THREAD)
         if not threaded:
             first, _, rest = text.partition(_BELOW)
         return cls(first, tuple(filter(None, rest.split(_BELOW))), bool(threaded))
 
     def beneath(self, channel: str) -> str:
-        """Where the other pages go: the thread, or the channel."""
+        """Return the id of the thread or channel that holds the pages after the first."""
         return self.first if self.threaded else channel
 
     @property
     def grows(self) -> bool:
-        """Whether we can add pages in its thread."""
+        """Whether pages can be added in the first message's thread."""
         return self.threaded == bool(self.rest)
 
 
 def mark(nonce: str, page: int, of: int) -> int:
-    """The mark of a page. It also says how many pages there are."""
+    """Derive the component id that identifies a page from the nonce, page index and page count."""
     digest = hashlib.sha256(f"{nonce} {page} {of}".encode()).digest()
     return int.from_bytes(digest[:4]) % (2**31 - 1000) + 1000
 
 
 def marked(messages: Iterable[Any]) -> Mapping[int, str]:
-    """Ids of messages by their marks. A card has it on its frame, and the line before it on its first button."""
+    """Map component ids to the ids of the raw messages that contain them.
+
+    A card has its marker on the container, and a plain message on its first button or select menu.
+    """
     return {
-        int(each.get("id") or 0): str(message["id"])
+        int(component.get("id") or 0): str(message["id"])
         for message in messages
         for outer in message.get("components", ())
         if isinstance(outer, dict)
-        for each in (outer, *outer.get("components", ())[:1])
+        for component in (outer, *outer.get("components", ())[:1])
     }
 
 
 def pages(nonce: str, ids: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
-    """The pages that were found, by number, and how many there should be. 0: only the first line was
-    posted."""
-    known = {
-        (page, of): ids[key]
-        for of in range(MAX_PRIVATE_PAGES + 1)
-        for page in range(max(of, 1))
-        if (key := mark(nonce, page, of)) in ids
+    """Return the ids of the pages with this nonce by page index, and the expected page count.
+
+    The count is 0 if nothing, or only the notification line, was found.
+    """
+    matches = {
+        (page, page_count): ids[marker]
+        for page_count in range(MAX_PRIVATE_PAGES + 1)
+        for page in range(max(page_count, 1))
+        if (marker := mark(nonce, page, page_count)) in ids
     }
-    return {page: message for (page, _), message in known.items()}, max((of for _, of in known), default=0)
+    return {page: message_id for (page, _), message_id in matches.items()}, max(
+        (page_count for _, page_count in matches), default=0
+    )

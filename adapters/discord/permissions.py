@@ -1,4 +1,4 @@
-"""Checks whether we can post in the channels of groups."""
+"""Checks that the bot can post in each group's channel."""
 
 from __future__ import annotations
 
@@ -25,87 +25,104 @@ _BETTER: Final = {
     IN_THREADS: "without Send Messages in Threads, what is too long for one message takes several there",
 }
 _WITHIN: Final = 10.0
-"""Seconds that we wait for one server."""
 _AT_ONCE: Final = 5
-"""Servers that we ask about at the same time."""
 _MOST: Final = 50
-"""Servers that we ask about. More would take minutes."""
+"""The number of guilds to check. Checking more would take minutes."""
 _FAULTS = (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError)
 
 
 async def findings(client: discord.Client, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
-    """What is wrong in these channels. Never raises because of Discord."""
+    """Check the bot's permissions in the given channels, in at most 50 guilds.
+
+    Discord's errors are returned as results, not raised.
+    """
     if not homes:
         return ()
     by_guild: dict[str, list[ChannelRef]] = {}
-    for home in homes:
-        by_guild.setdefault(home.space, []).append(home)
-    servers, asked = len(by_guild), list(by_guild)[:_MOST]
-    turns = asyncio.Semaphore(_AT_ONCE)
+    for channel_ref in homes:
+        by_guild.setdefault(channel_ref.space, []).append(channel_ref)
+    guild_count, guild_ids = len(by_guild), list(by_guild)[:_MOST]
+    semaphore = asyncio.Semaphore(_AT_ONCE)
 
-    async def look(guild: str) -> list[CheckResult]:
-        async with turns:
-            return await _in_guild(client, guild, by_guild[guild])
+    async def check_guild(guild_id: str) -> list[CheckResult]:
+        async with semaphore:
+            return await _in_guild(client, guild_id, by_guild[guild_id])
 
-    wrong = [each for found in await asyncio.gather(*map(look, asked)) for each in found]
-    if servers > _MOST:
-        others = f"{servers - _MOST:,} more were not asked about. What cannot be posted there stands in the inboxes"
-        wrong.append(CheckResult("Discord's servers", others))
-    if any(each.mend for each in wrong):
-        return wrong
-    count = sum(len(by_guild[guild]) for guild in asked)
-    return [CheckResult("Discord's homes", f"messages can be posted in each of {count}"), *wrong]
+    results = [
+        result
+        for guild_results in await asyncio.gather(*map(check_guild, guild_ids))
+        for result in guild_results
+    ]
+    if guild_count > _MOST:
+        note = (
+            f"{guild_count - _MOST:,} more were not asked about."
+            " What cannot be posted there stands in the inboxes"
+        )
+        results.append(CheckResult("Discord's servers", note))
+    if any(result.mend for result in results):
+        return results
+    count = sum(len(by_guild[guild_id]) for guild_id in guild_ids)
+    return [CheckResult("Discord's homes", f"messages can be posted in each of {count}"), *results]
 
 
-async def _in_guild(client: discord.Client, guild: str, homes: Sequence[ChannelRef]) -> list[CheckResult]:
+async def _in_guild(client: discord.Client, guild_id: str, homes: Sequence[ChannelRef]) -> list[CheckResult]:
     assert client.user is not None
-    about = f"Discord's server {guild}"
+    subject = f"Discord's server {guild_id}"
     try:
         async with asyncio.timeout(_WITHIN):
-            server = await client.fetch_guild(int(guild), with_counts=False)
-            us, channels = await asyncio.gather(server.fetch_member(client.user.id), server.fetch_channels())
-            known = {str(each.id): each for each in channels}
-            return [each for home in homes for each in await _at(client, home, us, known)]
+            guild = await client.fetch_guild(int(guild_id), with_counts=False)
+            bot_member, channels = await asyncio.gather(
+                guild.fetch_member(client.user.id), guild.fetch_channels()
+            )
+            channels_by_id = {str(channel.id): channel for channel in channels}
+            return [
+                result
+                for channel_ref in homes
+                for result in await _at(client, channel_ref, bot_member, channels_by_id)
+            ]
     except (discord.NotFound, discord.Forbidden):
-        again = "Invite it again with the link above, or give the groups that lived there another home."
-        return [CheckResult(about, "Convenor is not in it", again)]
-    except _FAULTS as away:
+        remedy = "Invite it again with the link above, or give the groups that lived there another home."
+        return [CheckResult(subject, "Convenor is not in it", remedy)]
+    except _FAULTS as error:
         return [
-            CheckResult(about, f"it cannot be asked about ({type(away).__name__})", "Try again in a minute.")
+            CheckResult(
+                subject, f"it cannot be asked about ({type(error).__name__})", "Try again in a minute."
+            )
         ]
     except (KeyError, TypeError, ValueError, AttributeError):
-        return [CheckResult(about, "what Discord says of it cannot be understood", "Update Convenor.")]
+        return [CheckResult(subject, "what Discord says of it cannot be understood", "Update Convenor.")]
 
 
 async def _at(
     client: discord.Client, home: ChannelRef, us: discord.Member, known: Mapping[str, Place]
 ) -> Sequence[CheckResult]:
-    place, post = known.get(home.channel), None
-    if place is None and (post := await _thread(client, home.channel)) is not None:
-        place = known.get(str(post.parent_id))
-    if place is None:
-        about = f"Discord's channel {home.channel} in “{us.guild.name}”"
-        gone = "Type /group home in another channel of the server, so that the group has one."
-        return [CheckResult(about, "it is no longer there", gone)]
-    about = f"Discord's #{(post or place).name} in “{us.guild.name}”"
+    channel, post = known.get(home.channel), None
+    if channel is None and (post := await _thread(client, home.channel)) is not None:
+        channel = known.get(str(post.parent_id))
+    if channel is None:
+        subject = f"Discord's channel {home.channel} in “{us.guild.name}”"
+        remedy = "Type /group home in another channel of the server, so that the group has one."
+        return [CheckResult(subject, "it is no longer there", remedy)]
+    subject = f"Discord's #{(post or channel).name} in “{us.guild.name}”"
     if post is not None and post.locked:
-        return [CheckResult(about, "this post is locked, and nothing can be posted there", "Unlock it.")]
-    may = place.permissions_for(us).value
-    needed, better = (NEEDED, _BETTER) if post is None else (_NEEDED_IN_POSTS, _BETTER_IN_POSTS)
-    if (
-        isinstance(place, discord.ForumChannel) and post is None
-    ):  # The group begins posts, and writes in them.
-        needed, better = NEEDED | _NEEDED_IN_POSTS, _BETTER_IN_POSTS
-    if lacking := [name for one, name in needed.items() if not may & one]:
-        allow = f"In the permissions of this channel, allow Convenor: {', '.join(lacking)}."
-        return [CheckResult(about, f"nothing can be posted there: {' and '.join(lacking)} is denied", allow)]
-    return [CheckResult(about, note) for one, note in better.items() if not may & one]
+        return [CheckResult(subject, "this post is locked, and nothing can be posted there", "Unlock it.")]
+    granted = channel.permissions_for(us).value
+    required, recommended = (NEEDED, _BETTER) if post is None else (_NEEDED_IN_POSTS, _BETTER_IN_POSTS)
+    if isinstance(channel, discord.ForumChannel) and post is None:
+        # In a forum the bot both creates posts and writes in them.
+        required, recommended = NEEDED | _NEEDED_IN_POSTS, _BETTER_IN_POSTS
+    if missing := [name for bit, name in required.items() if not granted & bit]:
+        advice = f"In the permissions of this channel, allow Convenor: {', '.join(missing)}."
+        return [
+            CheckResult(subject, f"nothing can be posted there: {' and '.join(missing)} is denied", advice)
+        ]
+    return [CheckResult(subject, note) for bit, note in recommended.items() if not granted & bit]
 
 
-async def _thread(client: discord.Client, channel: str) -> discord.Thread | None:
-    """A post in a forum. Servers do not list them with their channels. None: there is none."""
+async def _thread(client: discord.Client, channel_id: str) -> discord.Thread | None:
+    """Fetch a thread or forum post by id, because a guild's channel list omits them."""
     try:
-        found = await client.fetch_channel(int(channel))
+        channel = await client.fetch_channel(int(channel_id))
     except (discord.NotFound, discord.Forbidden):
         return None
-    return found if isinstance(found, discord.Thread) else None
+    return channel if isinstance(channel, discord.Thread) else None

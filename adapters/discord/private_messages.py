@@ -1,7 +1,7 @@
-"""Private messages as ordinary Discord messages: `content`, and rows of buttons below it.
+"""Rendering of direct messages as plain Discord messages: `content` followed by action rows.
 
-A phone's notification shows `content`, but nothing of a message that is built from layout components. An ordinary
-message cannot place buttons between its lines, so items and their buttons share a number.
+A push notification shows `content`, but nothing of a message that is built from layout components. A plain
+message cannot have buttons between its lines, so items and their buttons share a number.
 """
 
 from __future__ import annotations
@@ -32,52 +32,55 @@ _INBOX: Final = ButtonRow((Button(Text("My inbox"), "me"),))
 
 @dataclass(slots=True)
 class PrivatePage:
-    """One Discord message."""
+    """One page of a direct message, sent as one Discord message."""
 
     mentions: discord.AllowedMentions
     content: str = ""
     rows: list[Sequence[Control]] = field(default_factory=list)
 
     def make_view(self, mark: int) -> ui.View:
-        """Return the buttons. The first one has `mark` as its id, by which the message can be found again."""
+        """Build the page's view. Its first item has `marker` as its id, so that the page can be found again."""
         return make_view(_pack(self.rows), mark)
 
 
 def render_private_message(
     view: MessageContent, hints: CommandMentions, *, min_pages: int = 1, max_pages: int = MAX_PRIVATE_PAGES
 ) -> list[PrivatePage]:
-    """Render a private message. It has one page unless it exceeds Discord's limits for text or buttons."""
+    """Render a direct message, split into pages where it exceeds Discord's limits for text or buttons.
+
+    The result is padded to `min_pages` with placeholder pages, and truncated to `max_pages`.
+    """
     markup = DiscordMarkup(hints)
     parts = list(render_parts(_number_items(view.blocks), view.reader, markup))
-    mentions = allow_mentions(markup.pings)
-    pages = [PrivatePage(mentions)]
+    allowed_mentions = allow_mentions(markup.pings)
+    pages = [PrivatePage(allowed_mentions)]
     for text, rows in _pair_texts_with_rows(parts):
         page = pages[-1]
-        content = _SEPARATOR.join(filter(None, (page.content, text)))
-        if len(content) > CONTENT or (page.rows and len(_pack([*page.rows, *rows])) > ROWS):
-            pages.append(PrivatePage(mentions, text))
+        joined_text = _SEPARATOR.join(filter(None, (page.content, text)))
+        if len(joined_text) > CONTENT or (page.rows and len(_pack([*page.rows, *rows])) > ROWS):
+            pages.append(PrivatePage(allowed_mentions, text))
         else:
-            page.content = content
+            page.content = joined_text
         for row in rows:
             if len(_pack([*pages[-1].rows, row])) > ROWS:
-                pages.append(PrivatePage(mentions, format_text(_CONTINUED, view.reader, PLAIN)))
+                pages.append(PrivatePage(allowed_mentions, format_text(_CONTINUED, view.reader, PLAIN)))
             pages[-1].rows.append(row)
     if len(pages) > max_pages:
         note, last = format_text(CUT, view.reader, PLAIN), pages[max_pages - 1]
         last.content = truncate(last.content, CONTENT - len(_SEPARATOR) - len(note)) + _SEPARATOR + note
         del pages[max_pages:]
     pages += (
-        PrivatePage(mentions, format_text(NOT_NEEDED, view.reader, PLAIN))
+        PrivatePage(allowed_mentions, format_text(NOT_NEEDED, view.reader, PLAIN))
         for _ in range(min_pages - len(pages))
     )
     for page in pages:
-        if not page.rows:  # Only a component can carry the mark.
+        if not page.rows:  # Only a component can carry the marker.
             page.rows += map(_list_controls, render_parts((_INBOX,), view.reader, markup))
     return pages
 
 
 def _pair_texts_with_rows(parts: Iterable[Part]) -> list[tuple[str, list[Sequence[Control]]]]:
-    """Pair each text with the rows that follow it, so that a page break does not part an item from its buttons."""
+    """Pair each text with the rows that follow it, so that an item stays on the same page as its buttons."""
     pairs: list[tuple[str, list[Sequence[Control]]]] = [("", [])]
     for part in parts:
         if isinstance(part, str):
@@ -99,7 +102,7 @@ def _split(text: str) -> Iterator[str]:
 
 
 def _pack(rows: Sequence[Sequence[Control]]) -> Sequence[Sequence[Control]]:
-    """Join neighbouring rows of buttons, from the end, until there are no more than Discord allows."""
+    """Merge adjacent button rows, starting from the end, until Discord's row limit is met if possible."""
     packed = list(rows)
     for index in reversed(range(len(packed) - 1)):
         joined = [*packed[index], *packed[index + 1]]
@@ -109,12 +112,19 @@ def _pack(rows: Sequence[Sequence[Control]]) -> Sequence[Sequence[Control]]:
 
 
 def _number_items(blocks: Sequence[Block]) -> list[Block]:
-    """Number each item and its buttons, if several items have buttons. `Button.about` marks the buttons of an item."""
+    """Prefix each item and its buttons with a number, if several items have buttons.
+
+    `Button.about` identifies the buttons that belong to an item.
+    """
     numbered, items, text_index = list(blocks), [], None
     for index, block in enumerate(blocks):
         if isinstance(block, Paragraph | StatusLine):
             text_index = index
-        elif isinstance(block, ButtonRow) and text_index is not None and any(b.about for b in block.buttons):
+        elif (
+            isinstance(block, ButtonRow)
+            and text_index is not None
+            and any(item_button.about for item_button in block.buttons)
+        ):
             items.append((text_index, index, block))
             text_index = None
     for number, (text_index, index, buttons) in enumerate(items if len(items) > 1 else (), 1):
@@ -123,8 +133,8 @@ def _number_items(blocks: Sequence[Block]) -> list[Block]:
         numbered[text_index] = Paragraph(
             _number(number, text.text if isinstance(text, Paragraph) else text.marked)
         )
-        labelled = (replace(button, label=_number(number, button.label)) for button in buttons.buttons)
-        numbered[index] = replace(buttons, buttons=tuple(labelled))
+        labeled = (replace(button, label=_number(number, button.label)) for button in buttons.buttons)
+        numbered[index] = replace(buttons, buttons=tuple(labeled))
     return numbered
 
 

@@ -1,7 +1,8 @@
-"""Discord's rate limits: if Discord asks to wait, the request raises `discord.RateLimited`.
+"""Rate limit handling that raises `discord.RateLimited` instead of sleeping.
 
-discord.py counts what is left of each limit, and sleeps when it is used up. That holds up only one channel. But after
-a 429 it would sleep and try five times, and the dispatcher could not tell anybody until when a message waits.
+discord.py tracks each bucket and sleeps when it is exhausted, which delays only one channel. After a 429
+response, however, it would sleep and try five times, and the outbox dispatcher could not tell users how
+long a message is delayed.
 """
 
 from __future__ import annotations
@@ -17,23 +18,23 @@ import discord
 import yarl
 
 LONGEST_SLEEP: Final = 30.0
-"""Seconds. For a longer limit discord.py raises. It takes no smaller number."""
+"""Seconds above which discord.py raises instead of sleeping. It accepts no lower value."""
 SHORT: Final = 1.0
-"""We do wait for so many seconds: the dispatcher would not try again sooner."""
+"""Delays up to this long are slept through, because the outbox dispatcher would not retry any sooner."""
 _UNSAID: Final = 5.0
-"""Seconds to wait if Discord gives no number, as for edits of old messages (code 30046)."""
+"""The delay to use if Discord gives none, as for edits of old messages (code 30046)."""
 _EVERYTHING: Final = ""
 _MINOR_ID: Final = re.compile(r"(?<!/channels)(?<!/guilds)/\d+")
-"""Discord counts by channel and by server, not by message or person."""
+"""An id that does not select a bucket. Discord limits by channel and guild, not by message or user."""
 _MANY: Final = 5000
 
 
 class RateLimiter:
-    """The limits of one client. Give it `trace` as its `http_trace`."""
+    """The rate limit state of one client. Pass `trace` to the client as `http_trace`."""
 
     def __init__(self) -> None:
         self._closed: dict[str, float] = {}
-        """Until when (clock of the loop) Discord takes no such request."""
+        """The event loop time until which each route is rate limited."""
         self.trace = aiohttp.TraceConfig()
         self.trace.on_request_start.append(self._begins)
         self.trace.on_request_end.append(self._answered)
@@ -41,8 +42,10 @@ class RateLimiter:
     async def _begins(self, session: object, context: Any, request: aiohttp.TraceRequestStartParams) -> None:
         if not self._closed or not _is_counted(request.headers):
             return
-        until = max(self._closed.get(each, 0.0) for each in (_EVERYTHING, _kind(request.method, request.url)))
-        wait = until - asyncio.get_running_loop().time()
+        blocked_until = max(
+            self._closed.get(key, 0.0) for key in (_EVERYTHING, _kind(request.method, request.url))
+        )
+        wait = blocked_until - asyncio.get_running_loop().time()
         if wait > SHORT:
             raise discord.RateLimited(wait)
         if wait > 0:
@@ -53,7 +56,7 @@ class RateLimiter:
             return
         response, headers = request.response, request.response.headers
         if response.status != 429:
-            # discord.py forgets a limit that is too long to sleep through.
+            # discord.py does not remember a limit that is too long to sleep through.
             wait = _seconds(headers.get("X-RateLimit-Reset-After"))
             if headers.get("X-RateLimit-Remaining") == "0" and wait > LONGEST_SLEEP:
                 self._close(_kind(request.method, request.url), wait)
@@ -75,12 +78,14 @@ class RateLimiter:
     def _close(self, kind: str, seconds: float) -> None:
         now = asyncio.get_running_loop().time()
         if len(self._closed) > _MANY:
-            self._closed = {each: until for each, until in self._closed.items() if until > now}
+            self._closed = {
+                key: blocked_until for key, blocked_until in self._closed.items() if blocked_until > now
+            }
         self._closed[kind] = now + seconds
 
 
 def retry_after(headers: Mapping[str, str]) -> float:
-    """The seconds to wait. 0: the headers do not say."""
+    """Return the Retry-After header in seconds, or 0 if it is missing or invalid."""
     return _seconds(headers.get("Retry-After"))
 
 
@@ -92,7 +97,7 @@ def _seconds(said: Any) -> float:
 
 
 def _is_counted(headers: Mapping[str, str]) -> bool:
-    """Answers to interactions need no token, and the limits of the bot do not hold for them."""
+    """Return whether the bot's limits apply. Interaction responses carry no token and are exempt."""
     return "Authorization" in headers
 
 

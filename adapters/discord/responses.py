@@ -1,4 +1,4 @@
-"""Answers to one person: a private message, a form, suggestions."""
+"""Interaction responses: ephemeral messages, modals and autocomplete choices."""
 
 from __future__ import annotations
 
@@ -26,42 +26,51 @@ from bot.rendering.truncation import format_one_line
 log = logging.getLogger(__name__)
 
 _TURNING: Final = 3
-"""Components of a row with two buttons."""
+"""The components used by the pagination row: the row itself and two buttons."""
 
 
-# Sending. All but `say` raise `discord.HTTPException`, or one of `CUT`.
+# Sending. Except for `send_error_notice`, these raise `discord.HTTPException` or a connection error.
 
 
 async def send(
     source: discord.Interaction, answer: Response, view: ui.LayoutView, hints: CommandMentions
 ) -> None:
-    """The first answer, within three seconds. `view` is the answer as a message."""
-    response, kind = source.response, source.type
-    if isinstance(answer, Form) and kind is not discord.InteractionType.modal_submit:
-        form = modal(answer, hints)
-        await _twice(lambda: response.send_modal(form))
-    elif kind is discord.InteractionType.component and source.message and source.message.flags.ephemeral:
-        # A private message is replaced by the next answer. Others stay.
-        await _twice(lambda: response.edit_message(view=view, attachments=_files(answer)))
+    """Send the initial response, which Discord requires within three seconds.
+
+    A form opens as a modal where Discord allows it. Otherwise `view`, the rendered response, is sent as an
+    ephemeral message.
+    """
+    responder, interaction_type = source.response, source.type
+    if isinstance(answer, Form) and interaction_type is not discord.InteractionType.modal_submit:
+        discord_modal = modal(answer, hints)
+        await _twice(lambda: responder.send_modal(discord_modal))
+    elif (
+        interaction_type is discord.InteractionType.component
+        and source.message
+        and source.message.flags.ephemeral
+    ):
+        # An ephemeral message is replaced by the next response. Other messages are left alone.
+        await _twice(lambda: responder.edit_message(view=view, attachments=_files(answer)))
     else:
-        await _twice(lambda: response.send_message(view=view, files=_files(answer), ephemeral=True))
+        await _twice(lambda: responder.send_message(view=view, files=_files(answer), ephemeral=True))
 
 
 async def defer(source: discord.Interaction) -> None:
-    """Asks for more time: a quarter of an hour."""
+    """Acknowledge the interaction, which allows 15 minutes for the response."""
     await _twice(lambda: source.response.defer(ephemeral=True, thinking=True))
 
 
 async def send_late(source: discord.Interaction, answer: Response, view: ui.LayoutView) -> None:
-    """The answer after `defer`."""
+    """Replace a deferred response's loading state with the rendered response."""
     await _twice(lambda: source.edit_original_response(view=view, attachments=_files(answer)))
 
 
 async def suggest(source: discord.Interaction, choices: Suggestions) -> None:
-    reader = _reader(source)
+    """Send up to 25 autocomplete choices, omitting those whose value is empty or too long."""
+    locale = _reader(source)
     items = [
         discord.app_commands.Choice(
-            name=format_one_line(item.label, reader, CHOICE) or item.value, value=item.value
+            name=format_one_line(item.label, locale, CHOICE) or item.value, value=item.value
         )
         for item in choices.items[:CHOICES]
         if 0 < len(item.value) <= CHOICE
@@ -70,35 +79,39 @@ async def suggest(source: discord.Interaction, choices: Suggestions) -> None:
 
 
 async def say(source: discord.Interaction, words: Paragraph, hints: CommandMentions = UNTOLD) -> None:
-    """A sentence of our own, in place of the answer. If that fails, too, the person sees Discord's own words."""
+    """Send an ephemeral notice in place of the response. Autocomplete interactions are ignored.
+
+    If this also fails, the failure is logged and the user sees Discord's own error message.
+    """
     if source.type is discord.InteractionType.autocomplete:
         return
     view = rendered((words,), _reader(source), hints).view()
     try:
         try:
             await _twice(lambda: source.response.send_message(view=view, ephemeral=True))
-        except (discord.InteractionResponded, discord.HTTPException) as refused:
-            if isinstance(refused, discord.HTTPException) and refused.code != ANSWERED:
+        except (discord.InteractionResponded, discord.HTTPException) as error:
+            if isinstance(error, discord.HTTPException) and error.code != ANSWERED:
                 raise
             await _twice(lambda: source.edit_original_response(view=view))
-    except (discord.HTTPException, *CONNECTION_ERRORS) as lost:
-        log.warning("nothing could be said: %s", type(lost).__name__, extra={"action": "answer_lost"})
+    except (discord.HTTPException, *CONNECTION_ERRORS) as error:
+        log.warning("nothing could be said: %s", type(error).__name__, extra={"action": "answer_lost"})
 
 
 async def _twice(call: Callable[[], Awaitable[object]]) -> None:
-    """Discord may have closed the connection just then. discord.py would not try again."""
-    for is_repeat in (False, True):
+    """Run a call, and retry once after a connection error, which discord.py does not do."""
+    for is_retry in (False, True):
         try:
             await call()
         except CONNECTION_ERRORS:
-            if not is_repeat:
+            if not is_retry:
                 continue
             raise
-        except discord.HTTPException as refused:
-            if not is_repeat or refused.code != ANSWERED:  # Else the first one had arrived.
+        except discord.HTTPException as error:
+            # On a retry, this code means that the first attempt arrived.
+            if not is_retry or error.code != ANSWERED:
                 raise
-        except UNREADABLE as odd:  # It has arrived, and must not be replaced by an apology.
-            log.warning("Discord's answer cannot be read: %r", odd, extra={"action": "odd_answer"})
+        except UNREADABLE as error:  # The response was delivered, so an error notice must not replace it.
+            log.warning("Discord's answer cannot be read: %r", error, extra={"action": "odd_answer"})
         return
 
 
@@ -106,42 +119,47 @@ def _reader(source: discord.Interaction) -> UserLocale:
     return UserLocale(locale_of(source).partition("-")[0] or "en")
 
 
-# What is sent
+# Rendering
 
 
 def message(answer: Response, hints: CommandMentions) -> tuple[ui.LayoutView, bool]:
-    """An answer as one message, and whether it fits. For a form, a message with a button that opens it: Discord shows
-    no form after a form, nor after "please wait"."""
+    """Render a response as one message, and return it with whether it fits without truncation.
+
+    A form becomes a button that opens it, because Discord cannot show a modal after a modal submission or a
+    deferral.
+    """
     if file := _file_of(answer):
-        return rendered(file.beside, answer.reader, hints).view().add_item(
-            ui.File(f"attachment://{file.name}")
-        ), True
+        view = rendered(file.beside, answer.reader, hints).view()
+        view.add_item(ui.File(f"attachment://{file.name}"))
+        return view, True
     reply = Reply(_to_open(answer), reader=answer.reader) if isinstance(answer, Form) else answer
-    shown = rendered_reply(reply, hints)
-    fits = len(shown.pages) == 1
-    return (shown if fits else rendered_reply(reply, hints, most=1)).view(), fits
+    rendered_message = rendered_reply(reply, hints)
+    fits = len(rendered_message.pages) == 1
+    return (rendered_message if fits else rendered_reply(reply, hints, most=1)).view(), fits
 
 
 def one_page(reply: Reply, draft: str, page: int, hints: CommandMentions) -> ui.LayoutView:
-    """One page of a long answer, counted from 1, with buttons to the others. If there are fewer pages now, it is the
-    last one."""
-    shown = rendered_reply(reply, hints, spare=_TURNING)
-    pages = len(shown.pages)
-    page = min(page, pages)
-    view = shown.view(page - 1)
-    if turned := page_buttons(draft, page, pages):
-        view.add_item(row(turned, reply.reader))
+    """Render one page of a long reply, with pagination buttons.
+
+    Pages are counted from 1. A number beyond the end gives the last page.
+    """
+    rendered_message = rendered_reply(reply, hints, spare=_TURNING)
+    page_count = len(rendered_message.pages)
+    page = min(page, page_count)
+    view = rendered_message.view(page - 1)
+    if buttons := page_buttons(draft, page, page_count):
+        view.add_item(row(buttons, reply.reader))
     return view
 
 
 def _file_of(answer: Response) -> Attachment | None:
-    """The file that goes along with the answer. One that is too large for Discord is shown page by page."""
+    """Return the response's attachment if Discord accepts its size. Otherwise the reply is paginated."""
     file = answer.file if isinstance(answer, Reply) else None
     return file if file and len(file.text.encode()) <= FILE else None
 
 
 def _files(answer: Response) -> list[discord.File]:
-    """Each can be sent only once."""
+    """Create the response's files. Call this for each request: a file can be sent only once."""
     file = _file_of(answer)
     return [discord.File(BytesIO(file.text.encode()), file.name)] if file else []
 

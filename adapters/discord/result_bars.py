@@ -1,6 +1,6 @@
-"""Bars for results, as small pictures of our own. They have no letters, so they suit every language.
+"""Poll results as small stacked-bar PNG images. They contain no text, so they suit every language.
 
-The name of a picture says what is on it: "bar-3-1-0.png" has three parts of blue and one of amber.
+An image's file name encodes its counts: "bar-3-1-0.png" is three parts blue and one part amber.
 """
 
 from __future__ import annotations
@@ -12,43 +12,43 @@ from functools import lru_cache
 from typing import Final
 
 WIDTH, HEIGHT, GAP = 560, 8, 4
-"""Points of a picture, and between two colours."""
+"""The image size and the gap between segments, in pixels."""
 _COLOURS: Final = (0x0072B2, 0xE69F00, 0x80848E, 0x009E73, 0xD55E00, 0x56B4E9, 0xCC79A7, 0xF0E442)
-"""Yes, no and abstained, then others. People who are colour-blind can tell them apart."""
+"""A colour-blind-safe palette: yes, no and abstain, then further options."""
 MOST: Final = len(_COLOURS)
-"""Parts of a bar."""
 
 
 def name_of(numbers: Iterable[int]) -> str:
+    """Build the file name that encodes a bar's counts."""
     return f"bar-{'-'.join(map(str, numbers))}.png"
 
 
 @lru_cache(maxsize=256)
 def drawn(name: str) -> bytes:
-    """The picture of this name, as PNG."""
-    numbers = [int(number) for number in name.removeprefix("bar-").removesuffix(".png").split("-")]
-    line = b"\0" + _line(numbers)
-    palette = b"".join(colour.to_bytes(3, "big") for colour in (0, *_COLOURS))
-    parts = (
+    """Render the bar that a file name encodes as a PNG image."""
+    counts = [int(count) for count in name.removeprefix("bar-").removesuffix(".png").split("-")]
+    scanline = b"\0" + _line(counts)
+    palette = b"".join(color.to_bytes(3, "big") for color in (0, *_COLOURS))
+    chunks = (
         (b"IHDR", struct.pack(">IIBBBBB", WIDTH, HEIGHT, 8, 3, 0, 0, 0)),
         (b"PLTE", palette),
-        (b"tRNS", b"\0"),  # What stands between two colours is clear.
-        (b"IDAT", zlib.compress(line * HEIGHT, 9)),
+        (b"tRNS", b"\0"),  # The gaps between segments are transparent.
+        (b"IDAT", zlib.compress(scanline * HEIGHT, 9)),
         (b"IEND", b""),
     )
-    return b"\x89PNG\r\n\x1a\n" + b"".join(_part(kind, data) for kind, data in parts)
+    return b"\x89PNG\r\n\x1a\n" + b"".join(_part(chunk_type, data) for chunk_type, data in chunks)
 
 
 def _line(numbers: Sequence[int]) -> bytes:
-    """One line of points, by the number of their colour."""
-    shown = [(colour, number) for colour, number in enumerate(numbers, 1) if number]
-    room, total = WIDTH - GAP * (len(shown) - 1), sum(numbers)
-    made, before = bytearray(), 0
-    for colour, number in shown:
-        until = before + number
-        made += bytes([colour]) * (room * until // total - room * before // total) + bytes(GAP)
-        before = until
-    return bytes(made[:WIDTH]).ljust(WIDTH, b"\0")
+    """Return one row of pixels as palette indexes."""
+    segments = [(color, count) for color, count in enumerate(numbers, 1) if count]
+    usable_width, total = WIDTH - GAP * (len(segments) - 1), sum(numbers)
+    pixels, start = bytearray(), 0
+    for color, count in segments:
+        end = start + count
+        pixels += bytes([color]) * (usable_width * end // total - usable_width * start // total) + bytes(GAP)
+        start = end
+    return bytes(pixels[:WIDTH]).ljust(WIDTH, b"\0")
 
 
 def _part(kind: bytes, data: bytes) -> bytes:

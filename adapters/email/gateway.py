@@ -1,4 +1,7 @@
-"""E-mail: how people without a chat are told something. An e-mail says all by itself, and has one link."""
+"""The SMTP gateway, which notifies people who do not use a chat platform.
+
+Each email is self-contained and has one main link.
+"""
 
 from __future__ import annotations
 
@@ -44,13 +47,11 @@ from bot.rendering.plain_text import list_buttons, render_notification, render_p
 from bot.settings import Settings
 
 PATIENCE: Final = 20.0
-"""Seconds that we wait for the mail server."""
 AFTERWARDS: Final = timedelta(days=7)
-"""A link is good so long after what it is for has closed."""
+"""How long a link stays valid after the deadline that its email is about."""
 SUBJECT: Final = 140
-"""Characters at most."""
 _LONG_LINES: Final = SMTP.clone(max_line_length=900)
-"""Longer lines than usual: no link is broken, in a header or in the text."""
+"""A policy with long lines, so that no URL is folded in a header or in the body."""
 _ALL_LETTERS: Final = _LONG_LINES.clone(utf8=True)
 _PLAIN: Final = PlainMarkup()
 _HTML: Final = Markup("""<!doctype html>
@@ -83,7 +84,7 @@ _STOP: Final = Markup(' <a href="{stop}">{label}</a>')
 
 @frozen(kw_only=True)
 class OutgoingEmail:
-    """An e-mail before it is written. Its only button says `label` and leads to `link`."""
+    """The content of an email before it is rendered. Its only button shows `label` and opens `link`."""
 
     to: str
     subject: str
@@ -92,26 +93,28 @@ class OutgoingEmail:
     label: LazyText
     link: str
     stop: str = ""
-    """Where one ends further ones."""
     stop_label: LazyText = Text("Fewer e-mails")
     own: LazyText | None = None
-    """What we say of ourselves below. None: the usual."""
+    """The footer text, or None for the default."""
     groups: Sequence[int] = ()
-    """The ids of the groups that it is about. If there is only one, that group is the sender. Else Convenor is."""
+    """The groups that the email is about. If there is only one, it is named as the sender instead of Convenor."""
     titles: Mapping[str, str] = field(default_factory=dict)
-    """Where its titles lead (`title_links`)."""
+    """The URL for each linked title, by page path (see `make_title_urls`)."""
     answers: tuple[str, str] | None = None
-    """Who reads what is answered: name and e-mail address."""
+    """The name and address for the Reply-To header."""
     hint: Sequence[Block] = ()
-    """How to answer it by e-mail."""
+    """Instructions for voting by reply."""
     replies_to: str = ""
-    """The Message-ID of the e-mail that it answers. Nobody's computer answers it."""
+    """The Message-ID of the email that this one replies to. If set, this is sent as an automatic reply."""
     dates: Sequence[CalendarEvent] = ()
-    """What it invites to."""
+    """The events to attach as an iCalendar file."""
 
 
 class EmailGateway(Generic[T]):
-    """The gateway of the web. `house` is there once the program runs."""
+    """The gateway that delivers messages to web accounts and mailing lists by SMTP.
+
+    `services` must be set before it can post.
+    """
 
     def __init__(self, settings: Settings, links: LinkSigner, clock: Clock) -> None:
         self._server = settings.smtp_url.get_secret_value() if settings.smtp_url else ""
@@ -122,33 +125,38 @@ class EmailGateway(Generic[T]):
         self._clock = clock
         self.services: Services[T] | None = None
         self._takes_all: bool | None = None
-        """Whether the server writes to addresses with any letters before the `@`. None: it was not asked yet."""
+        """Whether the server supports non-ASCII addresses (SMTPUTF8). None until it has been asked."""
 
     @property
     def address(self) -> str:
-        """From which our e-mails come."""
+        """The address that emails are sent from, without its display name."""
         return parseaddr(self._sender)[1]
 
-    # For the dispatcher
+    # The gateway interface
 
     def place(self, channel: ChannelRef) -> str:
+        """Return the same outage key for all recipients, because they share one SMTP server."""
         return f"{WEB_PLATFORM}:"
 
     async def reach(self, place: str) -> None:
+        """Connect to the SMTP server, and raise `GatewayError` if it is unavailable."""
         try:
             async with _connection(self._server):
                 pass
-        except (aiosmtplib.SMTPException, OSError) as away:
-            raise _away(away) from away
+        except (aiosmtplib.SMTPException, OSError) as error:
+            raise _away(error) from error
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
-        """People without an address read it in their inbox."""
+        """Send a message by email to a person or a mailing list.
+
+        Nothing is sent to an account without an email address. Its owner reads the message in the web inbox.
+        """
         if self.services is None:
             raise GatewayError("not ready yet", retry_after=1)
         if channel.is_mailing_list:
             return MessageRef(channel, await self._post_on_list(self.services, channel, view))
         if direct := view.direct_email:
-            letter = OutgoingEmail(
+            email = OutgoingEmail(
                 to=direct.to,
                 subject=render_notification(view, SubjectMarkup()),
                 said=view.blocks,
@@ -156,103 +164,120 @@ class EmailGateway(Generic[T]):
                 label=direct.label,
                 link=direct.url,
             )
-            await self.send(letter, self._links.mark(view.nonce))
+            await self.send(email, self._links.mark(view.nonce))
             return MessageRef(channel, view.nonce)
-        if view.sender and self._links.unreachable is not None:  # It waited while the address changed.
+        # The public URL changed while the invitation was queued.
+        if view.sender and self._links.unreachable is not None:
             raise GatewayError("the public address is not known to work", retry_after=60)
         account = channel.account
-        to = await self.services.vault.get(ADDRESSES, str(account)) if self.works else None
-        if to is not None and view.answers is not None:
-            await self.send(*await self._answer(self.services, account, to, view))
-        elif to is not None:
-            await self.send(*await self._letter(self.services, account, to, view))
+        recipient = await self.services.vault.get(ADDRESSES, str(account)) if self.works else None
+        if recipient is not None and view.answers is not None:
+            await self.send(*await self._answer(self.services, account, recipient, view))
+        elif recipient is not None:
+            await self.send(*await self._letter(self.services, account, recipient, view))
         return MessageRef(channel, view.nonce)
 
     async def _post_on_list(self, services: Services[T], channel: ChannelRef, view: MessageContent) -> str:
-        """Returns its mark."""
+        """Send a message to a mailing list, and return the local part of its Message-ID."""
         view = replace(view, nonce=self._links.mark(view.nonce))
-        mail, letter = await ListPosts[T](self._links.url).write(services, channel, view, self._until(view))
+        message, sent_email = await ListPosts[T](self._links.url).write(
+            services, channel, view, self._until(view)
+        )
         domain = _domain(self._sender)
-        mail["From"], mail["Message-ID"] = self._sender, f"<{letter.mark}@{domain}>"
-        mail["Reply-To"] = (_header("", channel.channel), _header("", self.address))
+        message["From"], message["Message-ID"] = self._sender, f"<{sent_email.mark}@{domain}>"
+        message["Reply-To"] = (_header("", channel.channel), _header("", self.address))
         for name in ("In-Reply-To", "References"):
-            if name in mail:
-                mail.replace_header(name, f"<{mail[name]}@{domain}>")
-        await services.engine.store.write(lambda tx: tx.keep_letter(letter))
-        await self._hand_over(channel.channel, mail)
-        return letter.mark
+            if name in message:
+                message.replace_header(name, f"<{message[name]}@{domain}>")
+        await services.engine.store.write(lambda tx: tx.keep_letter(sent_email))
+        await self._hand_over(channel.channel, message)
+        return sent_email.mark
 
     async def _letter(
         self, services: Services[T], account: AccountRef, to: str, view: MessageContent
     ) -> tuple[OutgoingEmail, str]:
-        """What waits for somebody, or an invitation. And its mark."""
-        buttons, specs = list_buttons(view.blocks), services.engine.specs
-        asked = await with_texts(services.engine, account, view)
-        days = _more_days(view, self._clock.now())
-        groups = view.groups or (() if view.sender else _groups_in(view.blocks))
-        is_read = self.reads and bool(asked.polls)
-        letter = OutgoingEmail(
+        """Build a notification or an invitation, and return it with the local part of its Message-ID."""
+        buttons, signatures = list_buttons(view.blocks), services.engine.specs
+        poll_content = await with_texts(services.engine, account, view)
+        extra_days = _more_days(view, self._clock.now())
+        group_ids = view.groups or (() if view.sender else _groups_in(view.blocks))
+        accepts_reply = self.reads and bool(poll_content.polls)
+        email = OutgoingEmail(
             to=to,
             subject=render_notification(view, SubjectMarkup()),
-            said=asked.blocks,
-            reader=replace(view.reader, now=None),  # Nobody knows when it is read.
+            said=poll_content.blocks,
+            reader=replace(view.reader, now=None),  # Relative times would be wrong when the email is read.
             label=Text("Open my inbox"),
             link="",
-            groups=groups,
+            groups=group_ids,
             titles=await title_links(services.engine, self._links, account, view.blocks),
-            answers=None if is_read else await self._who_answers(services, groups or _groups_in(view.blocks)),
-            hint=asked.hint if is_read else (),
+            answers=None
+            if accepts_reply
+            else await self._who_answers(services, group_ids or _groups_in(view.blocks)),
+            hint=poll_content.hint if accepts_reply else (),
         )
-        if view.sender:  # They may not know us: a short link, and a way out.
-            enter, stop = buttons[:2]
-            passes = _pass(account, enter, days), replace(_pass(account, stop, days), is_limited=True)
-            link = await self._short_link(services, *passes)
-            letter = replace(
-                letter,
-                label=enter.label,
+        if view.sender:  # An invitee may not know Convenor, so use a short link and offer to decline.
+            accept, unsubscribe = buttons[:2]
+            link_claims = (
+                _pass(account, accept, extra_days),
+                replace(_pass(account, unsubscribe, extra_days), is_limited=True),
+            )
+            link = await self._short_link(services, *link_claims)
+            email = replace(
+                email,
+                label=accept.label,
                 link=link,
                 stop=f"{link}{OTHER}",
-                stop_label=stop.label,
+                stop_label=unsubscribe.label,
                 own=self._sent_for(view.sender),
             )
         else:
-            stop = Button(letter.stop_label, NO_MESSAGES[0], tuple(NO_MESSAGES[1].items()))
-            path, given = leads_to(view.blocks, specs)
-            who = LinkClaims(
-                account.user, path, given, more=days, about="" if path else things_in(buttons, specs)
+            unsubscribe = Button(email.stop_label, NO_MESSAGES[0], tuple(NO_MESSAGES[1].items()))
+            path, arguments = leads_to(view.blocks, signatures)
+            claims = LinkClaims(
+                account.user,
+                path,
+                arguments,
+                more=extra_days,
+                about="" if path else things_in(buttons, signatures),
             )
-            label = letter.label
+            label = email.label
             if path:
-                label = Text("Read and vote") if asked.polls else Text("Read and answer")
-            letter = replace(
-                letter,
+                label = Text("Read and vote") if poll_content.polls else Text("Read and answer")
+            email = replace(
+                email,
                 label=buttons[0].label if _has_one_way(buttons) else label,
-                link=self._links.link(replace(who, is_verified=view.is_sign_in)),
-                stop=self._links.link(replace(_pass(account, stop), is_limited=True)),
+                link=self._links.link(replace(claims, is_verified=view.is_sign_in)),
+                stop=self._links.link(replace(_pass(account, unsubscribe), is_limited=True)),
                 dates=view.dates,
             )
             if view.public_page:
-                own = Text("You can forward this e-mail: everybody can open its link.")
-                letter = replace(letter, link=f"{self._links.url}{view.public_page}", own=own)
-        return letter, await self._keep(services, account, view, asked.polls, stop, asked.digest)
+                footer = Text("You can forward this e-mail: everybody can open its link.")
+                email = replace(email, link=f"{self._links.url}{view.public_page}", own=footer)
+        return email, await self._keep(
+            services, account, view, poll_content.polls, unsubscribe, poll_content.digest
+        )
 
     def _sent_for(self, who: str) -> LazyText:
-        own: LazyText = Text(
+        footer: LazyText = Text(
             "Sent by Convenor for {who}. You do not know {who}? Then do nothing: you get one reminder, and no more.",
             who=who,
         )
         if self._operator:
-            own = Text("{own} This server is run by {operator}.", own=own, operator=self._operator)
-        return Text("No account, no password. {own}", own=own)
+            footer = Text("{own} This server is run by {operator}.", own=footer, operator=self._operator)
+        return Text("No account, no password. {own}", own=footer)
 
     async def _answer(
         self, services: Services[T], account: AccountRef, to: str, view: MessageContent
     ) -> tuple[OutgoingEmail, str]:
-        """What came of an e-mail of theirs: in the same thread, with one button. And its mark. No answer to it is a
-        vote: it holds no whole text, and "yes" may mean "yes, that was me"."""
-        assert view.answers is not None, "it was asked"
-        button, stop = list_buttons(view.blocks)
-        letter = OutgoingEmail(
+        """Build the reply to an inbound email, and return it with the local part of its Message-ID.
+
+        A further reply never counts as a vote, because this email lacks the poll's full text, and "yes"
+        could mean "yes, that was me".
+        """
+        assert view.answers is not None, "the caller checks this"
+        button, unsubscribe = list_buttons(view.blocks)
+        email = OutgoingEmail(
             to=to,
             subject=render_notification(view, SubjectMarkup()),
             said=view.blocks,
@@ -263,11 +288,11 @@ class EmailGateway(Generic[T]):
             groups=_groups_in(view.blocks),
         )
         polls = tuple(value for name, value in button.values if name == "poll")
-        return letter, await self._keep(services, account, view, polls, stop)
+        return email, await self._keep(services, account, view, polls, unsubscribe)
 
     async def _short_link(self, services: Services[T], *passes: LinkClaims) -> str:
-        signed = (self._links.sign(LinkPurpose.LINK, each) for each in passes)
-        return f"{self._links.url}/in/{await shorten(services.vault, passes[0].account, *signed)}"
+        tokens = (self._links.sign(LinkPurpose.LINK, claims) for claims in passes)
+        return f"{self._links.url}/in/{await shorten(services.vault, passes[0].account, *tokens)}"
 
     async def _keep(
         self,
@@ -278,147 +303,168 @@ class EmailGateway(Generic[T]):
         stop: Button,
         digest: str = "",
     ) -> str:
-        """Remembers what an e-mail asks, for the answers that come. Returns its mark. If a second try asks something
-        else, it has another one: the first may have arrived."""
-        mark = self._links.mark(" ".join((view.nonce, digest, *polls)))
+        """Record what an email asks so that replies can be matched, and return its Message-ID's local part.
+
+        A retry with different content gets a different id, because the first attempt may have arrived.
+        """
+        message_key = self._links.mark(" ".join((view.nonce, digest, *polls)))
         if self.reads:
             now, until = self._clock.now(), self._until(view)
-            letter = SentEmail(
-                mark, account, polls, encode_payload(stop.path, stop.values), now, until, digest=digest
+            sent_email = SentEmail(
+                message_key, account, polls, encode_payload(stop.path, stop.values), now, until, digest=digest
             )
-            await services.engine.store.write(lambda tx: tx.keep_letter(letter))
-        return mark
+            await services.engine.store.write(lambda tx: tx.keep_letter(sent_email))
+        return message_key
 
     def _until(self, view: MessageContent) -> datetime:
-        """So long an e-mail can be answered."""
         now = self._clock.now()
         return now + LIFETIMES[LinkPurpose.LINK] + timedelta(days=_more_days(view, now))
 
     async def _who_answers(self, services: Services[T], groups: Sequence[int]) -> tuple[str, str] | None:
-        """Who facilitates the group that a message is about, if we know an e-mail address of theirs."""
+        """Return the name and address of the first group's facilitator or coordinator, if one is known."""
         if not groups:
             return None
         for name, account in await services.engine.store.read(lambda tx: tx.who_answers(groups[0])):
             address = await services.vault.get(ADDRESSES, str(account))
-            if address and address.isascii():  # Not every server of a reader would take another one.
+            if address and address.isascii():  # A recipient's server may reject a non-ASCII address.
                 return name, address
         return None
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
-        """What was sent stays as it is; the link shows how things stand."""
+        """Do nothing, because a sent email cannot be changed. Its link shows the current state."""
         return message
 
     async def delete(self, message: MessageRef) -> None:
-        """Nobody can take an e-mail back."""
+        """Do nothing, because a sent email cannot be recalled."""
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+        """Raise `SearchUnsupportedError`, because SMTP cannot look up sent emails."""
         raise SearchUnsupportedError
 
     # Sending
 
     async def takes(self, address: str) -> bool:
-        """Whether the server can write there, as far as its letters matter (SMTPUTF8, RFC 6531)."""
+        """Return whether the address is ASCII, or the server supports SMTPUTF8 (RFC 6531).
+
+        Returns True if the server cannot be reached.
+        """
         if not address.isascii() and self._takes_all is None:
             try:
                 async with _connection(self._server) as server:
                     self._takes_all = server.supports_extension("smtputf8")
             except (aiosmtplib.SMTPException, OSError):
-                return True  # Nobody can tell now. Who gets no e-mail asks again.
+                return True  # A user who receives no email will ask again.
         return address.isascii() or bool(self._takes_all)
 
     async def send(self, letter: OutgoingEmail, mark: str) -> None:
-        """`mark` is the same for each try. So mailboxes drop the second. Raises GatewayError."""
-        mail = EmailMessage(_LONG_LINES if letter.to.isascii() else _ALL_LETTERS)
-        mail["Subject"] = _cut(letter.subject)
-        heads: list[tuple[str, str]] = []
-        if letter.groups and self.services is not None:
-            heads = await self.services.engine.store.read(lambda tx: [*map(tx.letterhead, letter.groups)])
-        mail["From"] = _header(sanitize(heads[0][0]), self.address) if len(heads) == 1 else self._sender
-        for (
-            name,
-            fingerprint,
-        ) in heads:  # It lies in mailboxes then, where nobody who runs Convenor can change it.
-            mail["Convenor-Record"] = (
-                fingerprint if len(heads) == 1 else f"{fingerprint} ({_cut(sanitize(name))})"
-            )
-        mail["To"] = _header("", letter.to)
-        mail["Date"] = format_datetime(self._clock.now())
-        mail["Message-ID"] = f"<{mark}@{_domain(self._sender)}>"
-        mail["Auto-Submitted"] = "auto-replied" if letter.replies_to else "auto-generated"
-        if letter.replies_to:
-            mail["In-Reply-To"] = mail["References"] = letter.replies_to
-        if letter.answers is not None:
-            mail["Reply-To"] = _header(*letter.answers)
-        if letter.stop:
-            mail["List-Unsubscribe"] = f"<{letter.stop}>"
-            mail["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
-        text, page = written(letter, mail["Subject"])
-        mail.set_content(text)
-        mail.add_alternative(page, subtype="html")
-        if letter.dates:
-            from bot.rendering.icalendar import render_calendar  # Slow to load, and few e-mails need it.
+        """Render an email and submit it to the SMTP server.
 
-            file = render_calendar(letter.dates, "Convenor", letter.reader)
-            mail.add_attachment(file, maintype="text", subtype="calendar", filename="meeting.ics")
-        # Nobody answers an e-mail without a sender in its envelope.
-        await self._hand_over(letter.to, mail, "" if letter.replies_to else self.address)
+        Args:
+            email: The content and recipient.
+            message_key: The local part of the Message-ID. Keep it the same on retries, so that mailboxes
+                discard duplicates.
+
+        Raises:
+            GatewayError: The server is unavailable or rejects the email.
+        """
+        message = EmailMessage(_LONG_LINES if letter.to.isascii() else _ALL_LETTERS)
+        message["Subject"] = _cut(letter.subject)
+        letterheads: list[tuple[str, str]] = []
+        if letter.groups and self.services is not None:
+            letterheads = await self.services.engine.store.read(
+                lambda tx: [*map(tx.letterhead, letter.groups)]
+            )
+        message["From"] = (
+            _header(sanitize(letterheads[0][0]), self.address) if len(letterheads) == 1 else self._sender
+        )
+        # Copies of the audit log's latest hash in members' mailboxes are beyond the operator's control.
+        for name, head_hash in letterheads:
+            message["Convenor-Record"] = (
+                head_hash if len(letterheads) == 1 else f"{head_hash} ({_cut(sanitize(name))})"
+            )
+        message["To"] = _header("", letter.to)
+        message["Date"] = format_datetime(self._clock.now())
+        message["Message-ID"] = f"<{mark}@{_domain(self._sender)}>"
+        message["Auto-Submitted"] = "auto-replied" if letter.replies_to else "auto-generated"
+        if letter.replies_to:
+            message["In-Reply-To"] = message["References"] = letter.replies_to
+        if letter.answers is not None:
+            message["Reply-To"] = _header(*letter.answers)
+        if letter.stop:
+            message["List-Unsubscribe"] = f"<{letter.stop}>"
+            message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
+        text, html = written(letter, message["Subject"])
+        message.set_content(text)
+        message.add_alternative(html, subtype="html")
+        if letter.dates:
+            # Imported late: it is slow to load and rarely needed.
+            from bot.rendering.icalendar import render_calendar
+
+            calendar = render_calendar(letter.dates, "Convenor", letter.reader)
+            message.add_attachment(calendar, maintype="text", subtype="calendar", filename="meeting.ics")
+        # A null reverse-path prevents bounces and automatic replies.
+        await self._hand_over(letter.to, message, "" if letter.replies_to else self.address)
 
     async def _hand_over(self, to: str, mail: EmailMessage, sender: str | None = None) -> None:
-        """An address that is refused parks the message. What else goes wrong is tried again."""
+        """Submit a message by SMTP.
+
+        Raises:
+            GatewayError: Permanent if the recipient or the content is rejected for good, and otherwise transient.
+        """
         try:
             async with _connection(self._server) as server:
-                # The library's own way to write a message breaks long lines.
+                # aiosmtplib's `send_message` would fold long lines.
                 options = () if to.isascii() else ("SMTPUTF8",)
                 sender = self.address if sender is None else sender
                 await server.sendmail(sender, to, mail.as_bytes(), mail_options=options)
-        except aiosmtplib.SMTPRecipientsRefused as refused:
-            code = refused.recipients[0].code
-            closed = DeliveryFailure.CLOSED if code >= 500 else None
+        except aiosmtplib.SMTPRecipientsRefused as error:
+            code = error.recipients[0].code
+            failure = DeliveryFailure.CLOSED if code >= 500 else None
             raise GatewayError(
-                f"the address is refused ({code})", permanent=code >= 500, hindrance=closed
-            ) from refused
-        except aiosmtplib.SMTPNotSupported as unknown:
+                f"the address is refused ({code})", permanent=code >= 500, hindrance=failure
+            ) from error
+        except aiosmtplib.SMTPNotSupported as error:
             raise GatewayError(
                 "the server knows no such letters in addresses",
                 permanent=True,
                 hindrance=DeliveryFailure.CLOSED,
-            ) from unknown
-        except aiosmtplib.SMTPDataError as refused:
-            raise GatewayError(
-                f"the mail is refused ({refused.code})", permanent=refused.code >= 500
-            ) from refused
-        except aiosmtplib.SMTPReadTimeoutError as silent:
-            raise GatewayError("the mail server fell silent", fate=DeliveryOutcome.UNKNOWN) from silent
-        except (aiosmtplib.SMTPException, OSError) as away:
-            raise _away(away) from away
+            ) from error
+        except aiosmtplib.SMTPDataError as error:
+            raise GatewayError(f"the mail is refused ({error.code})", permanent=error.code >= 500) from error
+        except aiosmtplib.SMTPReadTimeoutError as error:
+            raise GatewayError("the mail server fell silent", fate=DeliveryOutcome.UNKNOWN) from error
+        except (aiosmtplib.SMTPException, OSError) as error:
+            raise _away(error) from error
 
-    # Whether it can work
+    # Diagnostics
 
     async def check(self) -> Sequence[CheckResult]:
-        """Never raises."""
+        """Test the SMTP connection, credentials and encryption, and report problems without raising."""
         if not (self._server and self._sender):
-            return []  # The settings tell what is missing.
+            return []  # The settings check reports what is missing.
         host, domain = urlsplit(self._server).hostname, _domain(self._sender)
         try:
             async with _connection(self._server) as server:
                 encrypted = server.get_transport_info("ssl_object") is not None
         except aiosmtplib.SMTPAuthenticationError:
-            mend = "Correct CONVENOR_SMTP_URL. Some providers want an app password in place of the usual one."
-            return [CheckResult("e-mail", f"{host} refuses the user or the password", mend)]
-        except (aiosmtplib.SMTPException, OSError) as away:
-            mend = (
+            remedy = (
+                "Correct CONVENOR_SMTP_URL. Some providers want an app password in place of the usual one."
+            )
+            return [CheckResult("e-mail", f"{host} refuses the user or the password", remedy)]
+        except (aiosmtplib.SMTPException, OSError) as error:
+            remedy = (
                 "Check host and port in CONVENOR_SMTP_URL: smtps:// goes with 465, smtp:// with 587."
                 " Some providers of servers block these ports until you ask."
             )
-            return [CheckResult("e-mail", f"{host} cannot be asked ({type(away).__name__})", mend)]
+            return [CheckResult("e-mail", f"{host} cannot be asked ({type(error).__name__})", remedy)]
         is_safe = encrypted or is_loopback(self._server)
-        mend = "" if is_safe else "Write smtps:// in CONVENOR_SMTP_URL, or let the server offer STARTTLS."
-        spam = f"ask your e-mail provider whether SPF and DKIM are set for {domain}"
+        remedy = "" if is_safe else "Write smtps:// in CONVENOR_SMTP_URL, or let the server offer STARTTLS."
+        spam_advice = f"ask your e-mail provider whether SPF and DKIM are set for {domain}"
         return [
             CheckResult(
-                "e-mail", f"{host} takes it {'encrypted' if encrypted else 'without encryption'}", mend
+                "e-mail", f"{host} takes it {'encrypted' if encrypted else 'without encryption'}", remedy
             ),
-            CheckResult("spam filters", spam, unsure=True),
+            CheckResult("spam filters", spam_advice, unsure=True),
         ]
 
 
@@ -427,34 +473,34 @@ def _pass(account: AccountRef, button: Button, days: int = 0) -> LinkClaims:
 
 
 def _groups_in(blocks: Sequence[Block]) -> tuple[int, ...]:
-    """Those that its buttons name, in their order."""
-    named = (value for each in list_buttons(blocks) for name, value in each.values if name == GROUP)
-    return tuple(map(int, dict.fromkeys(named)))
+    """List the distinct groups that the blocks' buttons refer to, in order."""
+    values = (value for button in list_buttons(blocks) for name, value in button.values if name == GROUP)
+    return tuple(map(int, dict.fromkeys(values)))
 
 
 def _has_one_way(buttons: Sequence[Button]) -> bool:
-    """Whether the e-mail is about nothing but this button."""
+    """Return whether the only button is a primary one, which the email is then entirely about."""
     return len(buttons) == 1 and buttons[0].style is ButtonStyle.PRIMARY
 
 
 def _header(name: str, address: str) -> Address:
     user, _, domain = address.rpartition("@")
-    return Address(name, user, domain)  # A whole address may only have letters from a to z.
+    return Address(name, user, domain)  # Passing `addr_spec` would reject non-ASCII addresses.
 
 
 def _away(fault: Exception) -> GatewayError:
-    """The server takes no mail now, for anybody."""
+    """Build the error for a server that is unavailable for all recipients."""
     return GatewayError(f"no mail server ({type(fault).__name__})", away=True)
 
 
 def _connection(url: str) -> aiosmtplib.SMTP:
-    """To `smtps://user:password@host:465`. With `smtp://` it encrypts where the server can."""
+    """Build a client for `smtps://user:password@host:465`, or for `smtp://` with opportunistic STARTTLS."""
     parts = urlsplit(url)
-    secure = parts.scheme == "smtps"
+    use_tls = parts.scheme == "smtps"
     return aiosmtplib.SMTP(
         hostname=parts.hostname,
-        port=parts.port or (465 if secure else 587),
-        use_tls=secure,
+        port=parts.port or (465 if use_tls else 587),
+        use_tls=use_tls,
         username=unquote(parts.username) if parts.username else None,
         password=unquote(parts.password) if parts.password else None,
         timeout=PATIENCE,
@@ -462,58 +508,60 @@ def _connection(url: str) -> aiosmtplib.SMTP:
 
 
 def _domain(sender: str) -> str:
-    """Of "Convenor <convenor@forum.example.org>"."""
+    """Return the domain of a mailbox such as "Convenor <convenor@forum.example.org>"."""
     return parseaddr(sender)[1].rpartition("@")[2]
 
 
 def written(letter: OutgoingEmail, title: str) -> tuple[str, str]:
-    """The same as text and as HTML."""
-    reader = letter.reader
+    """Render an email's body, and return it as plain text and as HTML."""
+    locale = letter.reader
 
-    def say(words: LazyText) -> str:
-        return format_text(words, reader, _PLAIN)
+    def format_plain(lazy_text: LazyText) -> str:
+        return format_text(lazy_text, locale, _PLAIN)
 
     blocks = tuple(block for block in letter.said if not isinstance(block, ButtonRow | Select))
-    end = next((place for place, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))
-    blocks, more = blocks[:end], blocks[end:]  # What is below a line stands below the button.
-    label = say(letter.label)
-    own = say(letter.own or Text("This link is only for you: please do not forward it."))
+    end = next((index for index, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))
+    blocks, extra_blocks = blocks[:end], blocks[end:]  # Blocks after a divider go below the button.
+    label = format_plain(letter.label)
+    footer = format_plain(letter.own or Text("This link is only for you: please do not forward it."))
     if letter.answers is not None and letter.own is None:
-        own += " " + say(Text("You can answer this e-mail: {name} reads it.", name=letter.answers[0]))
-    no_more = say(letter.stop_label)
-    said = as_text(blocks, reader, letter.titles)
-    hint = render_plain_text(letter.hint, reader, markup=EmailMarkup())
-    below = "".join(f"{part}\n\n" for part in (hint, as_text(more, reader, letter.titles)) if part)
+        footer += " " + format_plain(
+            Text("You can answer this e-mail: {name} reads it.", name=letter.answers[0])
+        )
+    unsubscribe_label = format_plain(letter.stop_label)
+    body = as_text(blocks, locale, letter.titles)
+    hint = render_plain_text(letter.hint, locale, markup=EmailMarkup())
+    below = "".join(f"{part}\n\n" for part in (hint, as_text(extra_blocks, locale, letter.titles)) if part)
 
-    def html(some: Sequence[Block]) -> Html:
-        return Html(in_html(Renderer(reader=reader).cards(some), letter.titles))
+    def render_html(part_blocks: Sequence[Block]) -> Html:
+        return Html(in_html(Renderer(reader=locale).cards(part_blocks), letter.titles))
 
-    text = f"{said}\n\n{label}:\n{letter.link}\n\n{below}-- \n{own}\n"
-    # What stands first names the e-mail for screen readers.
-    top = re.sub(r"^<(p|h2)\b", r'<\1 role="heading" aria-level="1"', html(blocks))
+    text = f"{body}\n\n{label}:\n{letter.link}\n\n{below}-- \n{footer}\n"
+    # Screen readers announce the first block as the email's heading.
+    top = re.sub(r"^<(p|h2)\b", r'<\1 role="heading" aria-level="1"', render_html(blocks))
     page = _HTML.format(
-        language=reader.language,
-        direction=get_text_direction(reader.language),
+        language=locale.language,
+        direction=get_text_direction(locale.language),
         title=title,
         cards=Html(top),
         link=letter.link,
         label=label,
-        own=own,
-        hint=html(letter.hint),
-        more=html(more),
-        stop=_STOP.format(stop=letter.stop, label=no_more) if letter.stop else "",
+        own=footer,
+        hint=render_html(letter.hint),
+        more=render_html(extra_blocks),
+        stop=_STOP.format(stop=letter.stop, label=unsubscribe_label) if letter.stop else "",
     )
-    return (f"{text}{no_more}: {letter.stop}\n" if letter.stop else text), page
+    return (f"{text}{unsubscribe_label}: {letter.stop}\n" if letter.stop else text), page
 
 
 def _more_days(view: MessageContent, now: datetime) -> int:
-    """For which its link is good beyond the usual, since what it is for closes late."""
-    last = max(_moments(view.push), default=now) if view.push else now
-    return max((last + AFTERWARDS - now - LIFETIMES[LinkPurpose.LINK]).days + 1, 0)
+    """Count the days by which a link must be extended to outlast the message's latest date."""
+    latest = max(_moments(view.push), default=now) if view.push else now
+    return max((latest + AFTERWARDS - now - LIFETIMES[LinkPurpose.LINK]).days + 1, 0)
 
 
 def _moments(words: LazyText) -> Iterator[datetime]:
-    """All that a sentence names."""
+    """Yield all dates among a text's arguments, recursively."""
     for arg in words.args.values():
         if isinstance(arg, Text | Plural):
             yield from _moments(arg)
@@ -522,28 +570,31 @@ def _moments(words: LazyText) -> Iterator[datetime]:
 
 
 def _cut(subject: str) -> str:
-    """In one line."""
+    """Collapse the subject to one line, and truncate it to the maximum length."""
     line = " ".join(subject.split())
     return line if len(line) <= SUBJECT else line[: SUBJECT - 1].rstrip() + "…"
 
 
 def leads_to(blocks: Sequence[Block], specs: Mapping[str, CommandSignature]) -> tuple[str, Mapping[str, str]]:
-    """The command that shows the one thing which a message is about, with its values. Empty where there are several, or
-    none."""
-    pressed = [*list_buttons(blocks)]
-    if _has_one_way(pressed):
-        return pressed[0].path, dict(pressed[0].values)
-    shows: dict[str, tuple[str, Mapping[str, str]]] = {}
-    for button in list_buttons(blocks):
-        values, spec = dict(button.values), specs.get(button.path)
-        if spec is None or GROUP not in values:
+    """Return the command path and arguments that an email's main link should open.
+
+    This is the only primary button, or else the `show` command of the one entity that all buttons refer to.
+    The path is empty, which means the inbox, if there are several entities or none.
+    """
+    buttons = [*list_buttons(blocks)]
+    if _has_one_way(buttons):
+        return buttons[0].path, dict(buttons[0].values)
+    targets: dict[str, tuple[str, Mapping[str, str]]] = {}
+    for button in buttons:
+        values, signature = dict(button.values), specs.get(button.path)
+        if signature is None or GROUP not in values:
             continue
-        for param in spec.params:
-            show = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
-            if show in specs and param.name in values:
-                given = {GROUP: values[GROUP], param.name: values[param.name]}
-                shows[values[param.name]] = show, given
+        for param in signature.params:
+            show_path = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
+            if show_path in specs and param.name in values:
+                arguments = {GROUP: values[GROUP], param.name: values[param.name]}
+                targets[values[param.name]] = show_path, arguments
                 break
         else:
             return "", {}
-    return next(iter(shows.values())) if len(shows) == 1 else ("", {})
+    return next(iter(targets.values())) if len(targets) == 1 else ("", {})

@@ -1,4 +1,4 @@
-"""What a group posts on a mailing list: text only, in threads. Nothing there can be edited, or is for one person."""
+"""Posts to a group's mailing list, which are threaded plain text and can be neither edited nor private."""
 
 from __future__ import annotations
 
@@ -22,12 +22,11 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_buttons, render_notification, render_plain_text
 
 WIDTH: Final = 72
-"""Characters in a line."""
 _PLAIN: Final = PlainMarkup()
 
 
 class ListPosts(Generic[T]):
-    """Writes them. `url`: where our pages begin."""
+    """A builder of emails for mailing lists. `url` is the site's public URL."""
 
     def __init__(self, url: str) -> None:
         self._url = url
@@ -35,43 +34,47 @@ class ListPosts(Generic[T]):
     async def write(
         self, services: Services[T], channel: ChannelRef, view: MessageContent, until: datetime
     ) -> tuple[EmailMessage, SentEmail]:
-        """The e-mail without its sender, and what answers to it need to know."""
+        """Build a list post without its sender headers, and the record needed to match replies to it."""
         now = services.clock.now()
 
-        def look(tx: T) -> tuple[Group | None, SentEmail | None]:
-            before = tx.letter(view.answers.message) if view.answers else None
-            return tx.context(None, channel, None).group, before
+        def load(tx: T) -> tuple[Group | None, SentEmail | None]:
+            parent = tx.letter(view.answers.message) if view.answers else None
+            return tx.context(None, channel, None).group, parent
 
-        group, before = await services.engine.store.read(look)
+        group, parent = await services.engine.store.read(load)
         subject = " ".join(render_notification(view, SubjectMarkup()).split())
-        if before is not None:
-            subject = f"Re: {before.subject.removeprefix('Re: ')}"
-        asked = {
-            given["poll"] for each in list_buttons(view.blocks) if "poll" in (given := dict(each.values))
+        if parent is not None:
+            subject = f"Re: {parent.subject.removeprefix('Re: ')}"
+        poll_keys = {
+            arguments["poll"]
+            for button in list_buttons(view.blocks)
+            if "poll" in (arguments := dict(button.values))
         }
-        polls = (*asked,) if len(asked) == 1 else before.polls if before else ()
-        mail = EmailMessage()
-        mail["Subject"], mail["To"], mail["Date"] = subject[:200], channel.channel, format_datetime(now)
+        polls = (*poll_keys,) if len(poll_keys) == 1 else parent.polls if parent else ()
+        message = EmailMessage()
+        message["Subject"] = subject[:200]
+        message["To"] = channel.channel
+        message["Date"] = format_datetime(now)
         if view.answers is not None:
-            mail["In-Reply-To"] = mail["References"] = view.answers.message
-        mail.set_content(self._text(view, group, now, asks=before is None and len(asked) == 1))
+            message["In-Reply-To"] = message["References"] = view.answers.message
+        message.set_content(self._text(view, group, now, asks=parent is None and len(poll_keys) == 1))
         list_account = AccountRef(WEB_PLATFORM, "", channel.channel)
-        return mail, SentEmail(view.nonce, list_account, polls, "", now, until, subject)
+        return message, SentEmail(view.nonce, list_account, polls, "", now, until, subject)
 
     def _text(self, view: MessageContent, group: Group | None, now: datetime, *, asks: bool) -> str:
         blocks = [block for block in view.blocks if not isinstance(block, ButtonRow | Select)]
-        shown = [replace(block, id="") if isinstance(block, Footnote) else block for block in blocks]
-        said = render_plain_text(shown, view.reader, buttons=False, markup=EmailMarkup())
+        without_ids = [replace(block, id="") if isinstance(block, Footnote) else block for block in blocks]
+        body = render_plain_text(without_ids, view.reader, buttons=False, markup=EmailMarkup())
         if group is not None:
             link = self._page(group, blocks, now)
-            here = Text("Read it here: {link}", link=link)
+            link_text = Text("Read it here: {link}", link=link)
             if asks:
-                here = Text("Members vote by their own e-mail. {here}", here=here)
-            said = f"{said}\n\n{format_text(here, view.reader, _PLAIN)}"
-        return "\n".join(wrapped(said.splitlines())) + "\n"
+                link_text = Text("Members vote by their own e-mail. {here}", here=link_text)
+            body = f"{body}\n\n{format_text(link_text, view.reader, _PLAIN)}"
+        return "\n".join(wrapped(body.splitlines())) + "\n"
 
     def _page(self, group: Group, blocks: Sequence[Block], now: datetime) -> str:
-        """What everybody can read, or where members get in."""
+        """Return the URL of the public page, or of the sign-in page if the group is not public."""
         if group.public_from is None or group.public_from > now or not group.address:
             return f"{self._url}/in"
         ids = [block.id for block in blocks if isinstance(block, Footnote) and block.id]
@@ -79,6 +82,9 @@ class ListPosts(Generic[T]):
 
 
 def wrapped(lines: Iterable[str]) -> Iterable[str]:
-    """No link is broken. What goes on is indented: else a comment could begin a line that reads like ours."""
+    """Wrap long lines without breaking URLs.
+
+    Continuation lines are indented, so that a comment cannot start a line that looks like Convenor's own.
+    """
     wrapper = TextWrapper(WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
     return (wrapper.fill(line) if len(line) > WIDTH else line for line in lines)

@@ -1,16 +1,21 @@
-"""Titles in e-mails are links: to the public page of their thing, or else the reader's own."""
+"""Links from the titles in emails to an entity's public page, or else to a personal one."""
 
 from __future__ import annotations
-
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
+from collections.abc import Sequence
 from dataclasses import field
-from html import escape, unescape
-from typing import Final, NamedTuple
-
+from html import escape
+from html import unescape
+from typing import Final
+from typing import NamedTuple
 from adapters.common.html.markup import EmailMarkup
-from adapters.common.links.signing import LinkClaims, LinkSigner
-from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
+from adapters.common.links.signing import LinkClaims
+from adapters.common.links.signing import LinkSigner
+from bot.addresses import WEB_PLATFORM
+from bot.addresses import AccountRef
+from bot.addresses import ChannelRef
+from bot.addresses import MessageRef
 from bot.blocks import Block
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
@@ -18,9 +23,12 @@ from bot.framework import visibility
 from bot.framework.commands import A_YEAR
 from bot.framework.context import CommandContext
 from bot.framework.email_updates import GROUP_MARK
-from bot.framework.signature import GROUP, get_signature
+from bot.framework.signature import GROUP
+from bot.framework.signature import get_signature
 from bot.frozen import frozen
-from bot.models.interactions import Request, RequestSource, UserLocale
+from bot.models.interactions import Request
+from bot.models.interactions import RequestSource
+from bot.models.interactions import UserLocale
 from bot.ports import T
 from bot.rendering.plain_text import render_plain_text
 
@@ -29,7 +37,7 @@ _OWN_PAGE: Final = re.compile(r'<a href="(/[^"]*)">(.*?)</a>', re.DOTALL)
 
 @frozen
 class _Linking(EmailMarkup):
-    """Writes the address behind each title. `seen` gathers where they lead."""
+    """Markup that appends the URL to each linked title, and collects the link targets."""
 
     urls: Mapping[str, str] = field(default_factory=dict)
     seen: list[MessageRef] = field(default_factory=list)
@@ -47,7 +55,7 @@ def _path(to: MessageRef) -> str:
 
 
 class FoundPage(NamedTuple):
-    """The command that shows a thing, and its values."""
+    """The command and arguments that show an entity, and whether its page is public."""
 
     path: str
     given: dict[str, str]
@@ -55,57 +63,61 @@ class FoundPage(NamedTuple):
 
 
 def find_page(ctx: CommandContext[T], short: str) -> FoundPage | None:
-    """Of the thing with this short id. None where there is no such thing, or it has no page."""
+    """Return the page of the entity with this short id, or None if it is missing or has no page."""
     registry = ctx.registry
-    if short.isdecimal():  # The report of a year.
+    if short.isdecimal():  # A number identifies an annual report.
         report = next(
-            each.command for each in registry.commands.values() if A_YEAR in each.command.list_pages()
+            handler.command for handler in registry.commands.values() if A_YEAR in handler.command.list_pages()
         )
-        given = {GROUP: str(ctx.group.id), get_signature(report).params[0].name: short}
-        return FoundPage(report.path, given, is_public=False)
+        arguments = {GROUP: str(ctx.group.id), get_signature(report).params[0].name: short}
+        return FoundPage(report.path, arguments, is_public=False)
     if (command := registry.shown_by(short)) is None or short[1:2] != "-":
         return None
     kind, _ = registry.letters[short[0].casefold()]
     try:
-        thing = registry.entities[kind].find(ctx, short, False)
+        entity = registry.entities[kind].find(ctx, short, False)
     except CommandError:
         return None
-    given = {GROUP: str(ctx.group.id), get_signature(command).params[0].name: thing.key}
-    return FoundPage(command.path, given, visibility.is_public(registry, ctx.group, kind, thing, ctx.now))
+    arguments = {GROUP: str(ctx.group.id), get_signature(command).params[0].name: entity.key}
+    return FoundPage(
+        command.path, arguments, visibility.is_public(registry, ctx.group, kind, entity, ctx.now)
+    )
 
 
 async def title_links(
     engine: Engine[T], links: LinkSigner, account: AccountRef, blocks: Sequence[Block]
 ) -> dict[str, str]:
-    """The whole address for each title that `bot.framework.email_updates.link_title` made, by the path that
-    pages would give it. A personal
-    one never opens more than its thing: else a forwarded e-mail would hold many keys to the inbox."""
+    """Return an absolute URL for each linked title in the blocks, keyed by its page path.
+
+    Personal links are restricted to their entity. Otherwise a forwarded email would contain many ways into
+    the inbox.
+    """
     markup = _Linking()
     render_plain_text(blocks, UserLocale(), buttons=False, markup=markup)
-    titles = {
-        to
-        for to in markup.seen
-        if to.channel.platform == WEB_PLATFORM and to.channel.channel[:1] == GROUP_MARK
+    targets = {
+        target
+        for target in markup.seen
+        if target.channel.platform == WEB_PLATFORM and target.channel.channel[:1] == GROUP_MARK
     }
 
-    def look(tx: T) -> dict[str, str]:
+    def make_urls(tx: T) -> dict[str, str]:
         urls = {}
-        for to in titles:
-            given = {GROUP: to.channel.channel[1:]}
+        for target in targets:
+            arguments = {GROUP: target.channel.channel[1:]}
             ctx = engine.make_context(
-                tx, Request("", account, ChannelRef.private(account), RequestSource.PRESS), given
+                tx, Request("", account, ChannelRef.private(account), RequestSource.PRESS), arguments
             )
-            if found := find_page(ctx, to.message):
-                own = LinkClaims(account.user, found.path, found.given, is_limited=True)
-                public = f"{links.url}/{ctx.group.address}/{to.message}"
-                urls[_path(to)] = public if found.is_public else links.link(own)
+            if page := find_page(ctx, target.message):
+                claims = LinkClaims(account.user, page.path, page.given, is_limited=True)
+                public_url = f"{links.url}/{ctx.group.address}/{target.message}"
+                urls[_path(target)] = public_url if page.is_public else links.link(claims)
         return urls
 
-    return await engine.store.read(look) if titles else {}
+    return await engine.store.read(make_urls) if targets else {}
 
 
 def as_text(blocks: Sequence[Block], reader: UserLocale, urls: Mapping[str, str]) -> str:
-    """Each block is a paragraph, and each link has a line of its own."""
+    """Render blocks as plain text paragraphs, with each title's URL on a line of its own."""
     parts = (
         render_plain_text((block,), reader, buttons=False, markup=_Linking(urls=urls)) for block in blocks
     )
@@ -116,10 +128,13 @@ def as_text(blocks: Sequence[Block], reader: UserLocale, urls: Mapping[str, str]
 
 
 def in_html(html: str, urls: Mapping[str, str]) -> str:
-    """Pages link by paths, which lead nowhere from an e-mail. Without a whole address only their words stay."""
+    """Replace relative links, which do not work in an email, with their absolute URLs.
 
-    def whole(link: re.Match[str]) -> str:
-        url = urls.get(unescape(link[1]))
-        return f'<a href="{escape(url)}">{link[2]}</a>' if url else link[2]
+    Links that are missing from `urls` are reduced to their text.
+    """
 
-    return _OWN_PAGE.sub(whole, html)
+    def replace_link(match: re.Match[str]) -> str:
+        url = urls.get(unescape(match[1]))
+        return f'<a href="{escape(url)}">{match[2]}</a>' if url else match[2]
+
+    return _OWN_PAGE.sub(replace_link, html)

@@ -31,12 +31,12 @@ ROUND_TRIP_SECONDS: Final = 60
 class EmailPlatform(Generic[T]):
     """The `Platform` for people without a chat account, and for mailing lists.
 
-    A person has one account for email and the browser, so this platform delivers the messages to web addresses.
+    A person has one account for email and the browser, so this platform delivers the messages to web accounts.
 
     Args:
         settings: The SMTP and IMAP settings. Without them nothing is sent, and people read their inbox on the web.
         links: Signs the links in emails.
-        address: Knows whether those links open from outside.
+        url_monitor: Knows whether those links are reachable from the internet.
         clock: The application's clock.
     """
 
@@ -53,7 +53,7 @@ class EmailPlatform(Generic[T]):
             self.mailbox = Mailbox(settings.imap_url.get_secret_value(), clock)
 
     async def check(self, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
-        """Check the public address, the SMTP server and the mailbox, as far as they are configured."""
+        """Check the public URL, the SMTP server and the mailbox, as far as they are configured."""
         settings = self._settings
         if settings.smtp_url is None and settings.mail_from is None:
             return [
@@ -68,7 +68,10 @@ class EmailPlatform(Generic[T]):
         return results
 
     async def send_test(self, typed: str) -> CheckResult:
-        """An e-mail whose button opens our pages: who presses it proves the whole way, and can start a group."""
+        """Send a test email, and report the result for `convenor check`.
+
+        Clicking its button tests both delivery and the public URL, and lets the recipient create a group.
+        """
         try:
             to = mail_address(typed)
         except ValueError:
@@ -77,48 +80,48 @@ class EmailPlatform(Generic[T]):
             )
         if not self._settings.mails or not (self._address.can_work or is_trial(self._settings)):
             return CheckResult("test e-mail", "was not sent", "Set the mail server and the address first.")
-        starts = self._settings.start != WhoStarts.NOBODY
-        said = Text("E-mail from Convenor reaches you. Now press the button, best on a phone without Wi-Fi.")
-        letter = OutgoingEmail(
+        can_create = self._settings.start != WhoStarts.NOBODY
+        body = Text("E-mail from Convenor reaches you. Now press the button, best on a phone without Wi-Fi.")
+        email = OutgoingEmail(
             to=to,
             subject="Convenor is ready to try",
-            said=(Paragraph(said),),
+            said=(Paragraph(body),),
             reader=UserLocale(),
-            label=Text("Start a group") if starts else Text("Open Convenor"),
-            link=first_link(self._links) if starts else self._links.url,
+            label=Text("Start a group") if can_create else Text("Open Convenor"),
+            link=first_link(self._links) if can_create else self._links.url,
         )
         try:
-            await self.gateway.send(letter, generate_key())
-        except GatewayError as fault:
+            await self.gateway.send(email, generate_key())
+        except GatewayError as error:
             return CheckResult(
-                "test e-mail", f"was not sent: {fault}", "Check the address, and CONVENOR_SMTP_URL."
+                "test e-mail", f"was not sent: {error}", "Check the address, and CONVENOR_SMTP_URL."
             )
         return CheckResult("test e-mail", f"went to {to}: press its button. Look into the spam folder, too")
 
     async def _mails_itself(self) -> CheckResult:
-        """Whether an e-mail that we send arrives in the mailbox that we read."""
-        url, us, mark = self._settings.imap_url, self.gateway.address, generate_key()
-        assert url is not None, "we read it"
-        said = Paragraph(Text("With this e-mail, “convenor check” looks if answers arrive."))
-        letter = OutgoingEmail(
-            to=us,
+        """Check that an email sent to Convenor's own address arrives in the IMAP mailbox."""
+        url, own_address, message_key = self._settings.imap_url, self.gateway.address, generate_key()
+        assert url is not None, "reading replies requires an IMAP URL"
+        body = Paragraph(Text("With this e-mail, “convenor check” looks if answers arrive."))
+        email = OutgoingEmail(
+            to=own_address,
             subject="convenor check",
-            said=(said,),
+            said=(body,),
             reader=UserLocale(),
             label=Text("Open my inbox"),
             link=self._links.way_in(),
         )
-        began, mend = monotonic(), "Set CONVENOR_IMAP_URL to the mailbox of CONVENOR_MAIL_FROM."
-        wrong: tuple[type[Exception], ...] = (*faults(), GatewayError)
+        started_at, remedy = monotonic(), "Set CONVENOR_IMAP_URL to the mailbox of CONVENOR_MAIL_FROM."
+        expected_errors: tuple[type[Exception], ...] = (*faults(), GatewayError)
         try:
-            await self.gateway.send(letter, mark)
-            message = f"<{mark}@{us.rpartition('@')[2]}>"
-            if await asyncio.to_thread(awaited, url.get_secret_value(), message, ROUND_TRIP_SECONDS):
-                took = round(monotonic() - began)
-                return CheckResult("answers", f"an e-mail came back after {took} seconds: they are read")
-            return CheckResult("answers", f"no e-mail came back within {ROUND_TRIP_SECONDS} seconds", mend)
-        except wrong as fault:
-            return CheckResult("answers", f"the mailbox cannot be read ({type(fault).__name__})", mend)
+            await self.gateway.send(email, message_key)
+            message_id = f"<{message_key}@{own_address.rpartition('@')[2]}>"
+            if await asyncio.to_thread(awaited, url.get_secret_value(), message_id, ROUND_TRIP_SECONDS):
+                seconds = round(monotonic() - started_at)
+                return CheckResult("answers", f"an e-mail came back after {seconds} seconds: they are read")
+            return CheckResult("answers", f"no e-mail came back within {ROUND_TRIP_SECONDS} seconds", remedy)
+        except expected_errors as error:
+            return CheckResult("answers", f"the mailbox cannot be read ({type(error).__name__})", remedy)
 
     async def run(self, services: Services[T]) -> None:
         """Enable the gateway, and read replies until cancelled."""
@@ -127,16 +130,16 @@ class EmailPlatform(Generic[T]):
             await asyncio.Event().wait()
             return
         services.report("mailbox", self._reads)
-        reader = MailReader(self.gateway.address)
+        parser = MailReader(self.gateway.address)
         try:
-            await self.mailbox.run(Replies(services, reader).take)
+            await self.mailbox.run(Replies(services, parser).take)
         finally:
-            await reader.aclose()
+            await parser.aclose()
 
     def set_aside(self) -> int:
-        """How many e-mails could not be read, since we started."""
+        """Count the emails that were flagged as unreadable since start-up."""
         return self.mailbox.set_aside if self.mailbox else 0
 
     async def _reads(self) -> str:
-        """What is wrong with the mailbox. Empty: nothing."""
+        """Return the reason why the mailbox cannot be read, or "" if it can."""
         return self.mailbox.trouble if self.mailbox else ""

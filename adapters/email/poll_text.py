@@ -1,4 +1,4 @@
-"""An e-mail carries the text of what it asks: people answer it without opening any page."""
+"""Poll texts in emails, which let people vote by reply without opening a page."""
 
 from __future__ import annotations
 
@@ -16,41 +16,41 @@ from bot.ports import T
 from bot.rendering.plain_text import list_buttons
 
 WORDS: Final = 300
-"""Of background, answers and parts, for all polls in one e-mail."""
+"""The limit for the background, options and items of all polls in one email."""
 
 
 @frozen
 class Asked:
-    """What an e-mail asks. `blocks`: all that it says, with the texts of the `polls`."""
+    """The content of an email, including the texts of the polls that it asks about."""
 
     blocks: Sequence[Block]
     polls: tuple[str, ...]
     digest: str = ""
-    """As `SentEmail.digest`."""
+    """The digest of the poll's text, as in `SentEmail.digest`."""
     hint: Sequence[Block] = ()
-    """How to vote by answering it."""
+    """Instructions for voting by reply."""
 
 
 async def with_texts(engine: Engine[T], account: AccountRef, view: MessageContent) -> Asked:
-    """Each text stands where a chat has the buttons to vote with."""
-    places: dict[str, tuple[int, dict[str, str]]] = {}
-    for place, block in enumerate(view.blocks):
+    """Insert each poll's text before its vote buttons, and return the email's content."""
+    positions: dict[str, tuple[int, dict[str, str]]] = {}
+    for index, block in enumerate(view.blocks):
         for button in list_buttons((block,)):
-            if button.path == VOTE and "poll" in (given := dict(button.values)):
-                places.setdefault(given["poll"], (place, given))
+            if button.path == VOTE and "poll" in (arguments := dict(button.values)):
+                positions.setdefault(arguments["poll"], (index, arguments))
     blocks, digest, hint = [*view.blocks], "", list[Block]()
-    for place, given in reversed(places.values()):
-        asks = {name: given.get(name, "") for name in (GROUP, "poll", "read")} | {
-            "words": str(WORDS // len(places))
+    for index, arguments in reversed(positions.values()):
+        text_arguments = {name: arguments.get(name, "") for name in (GROUP, "poll", "read")} | {
+            "words": str(WORDS // len(positions))
         }
-        where = ChannelRef.private(account)
+        channel = ChannelRef.private(account)
         reply = await engine.handle(
-            Request("", account, where, RequestSource.PRESS, path=LETTER_TEXT, given=asks)
+            Request("", account, channel, RequestSource.PRESS, path=LETTER_TEXT, given=text_arguments)
         )
         if not isinstance(reply, Reply) or not reply.accepted:
             continue
-        blocks[place:place] = (block for block in reply.blocks if not isinstance(block, Footnote))
-        if len(places) == 1 and not view.asks_several:
+        blocks[index:index] = (block for block in reply.blocks if not isinstance(block, Footnote))
+        if len(positions) == 1 and not view.asks_several:
             hint = [Paragraph(block.text) for block in reply.blocks if isinstance(block, Footnote)]
-            digest = asks["read"] if hint else ""
-    return Asked(blocks, tuple(places), digest, hint)
+            digest = text_arguments["read"] if hint else ""
+    return Asked(blocks, tuple(positions), digest, hint)

@@ -1,0 +1,1 @@
+"""The Slack adapter, built on Bolt. It supports Socket Mode and HTTP mode."""

@@ -1,4 +1,4 @@
-"""Finds the installation of Convenor that a request from Slack belongs to."""
+"""Matching incoming Slack requests to installations of the app."""
 
 from __future__ import annotations
 
@@ -14,30 +14,43 @@ from bot.addresses import ChannelRef
 
 
 class Authorizer:
-    """Knows where we are installed, without asking Slack."""
+    """The lookup of the installation for an incoming request, which needs no Slack API call."""
 
     def __init__(self, workspaces: Workspaces, take_in: Callable[[str, str], Awaitable[None]]) -> None:
-        """`take_in` is called when an organisation has installed us in all its workspaces."""
+        """Create the authorizer.
+
+        Args:
+            workspaces: The registry of installations.
+            merge_workspace: Called with the workspace id and the enterprise id for each request that falls
+                under an org-wide installation.
+        """
         self._workspaces = workspaces
         self._take_in = take_in
 
     async def installation(self, context: AsyncBoltContext, body: dict[str, Any]) -> Installation | None:
-        """A press belongs to the workspace that has the card, a window to that of its channel. The sender can be
-        from another workspace. None: we are not installed there. Raises UnavailableError."""
-        installed = self._workspaces.installed
-        team, organisation = str(context.team_id or ""), str(context.enterprise_id or "")
-        if organisation and await self._workspaces.home(team, organisation) == organisation:
-            await self._take_in(team, organisation)
-            _belongs(body, organisation)
-            team = organisation
-        card = get_section(body, "message")
-        if posted_in := str(card.get("team") or ""):
-            return await installed(posted_in) or await installed(str(card.get("user") or ""))
-        return await installed(_opened_in(get_section(body, "view")) or team or organisation)
+        """Return the installation that a request belongs to, or None if the app is not installed there.
+
+        The sender may be from another workspace. A click therefore belongs to the workspace of the message,
+        and a modal to the workspace of the channel where it was opened. For an org-wide installation, the
+        sender's team id in `body` is replaced by the enterprise id.
+
+        Raises:
+            UnavailableError: Installations cannot be looked up at the moment.
+        """
+        find = self._workspaces.installed
+        team, enterprise_id = str(context.team_id or ""), str(context.enterprise_id or "")
+        if enterprise_id and await self._workspaces.home(team, enterprise_id) == enterprise_id:
+            await self._take_in(team, enterprise_id)
+            _belongs(body, enterprise_id)
+            team = enterprise_id
+        message = get_section(body, "message")
+        if message_team := str(message.get("team") or ""):
+            return await find(message_team) or await find(str(message.get("user") or ""))
+        return await find(_opened_in(get_section(body, "view")) or team or enterprise_id)
 
 
 def _belongs(body: dict[str, Any], organisation: str) -> None:
-    """The sender belongs to the organisation, not to one of its workspaces."""
+    """Attribute the sender to the organisation instead of one of its workspaces."""
     user, event = body.get("user"), body.get("event")
     if isinstance(user, dict):
         user["team_id"] = organisation
@@ -46,7 +59,7 @@ def _belongs(body: dict[str, Any], organisation: str) -> None:
 
 
 def _opened_in(view: Payload) -> str:
-    """The workspace in which a window was opened. Empty: unknown."""
+    """Return the id of the workspace in which a modal was opened, or "" if it is unknown."""
     if not view:
         return ""
     try:

@@ -1,4 +1,4 @@
-"""Asks Slack who people are: names, languages, rights. Answers are kept for an hour."""
+"""Looking up Slack users' names, locales and roles, with a one-hour cache."""
 
 from __future__ import annotations
 
@@ -27,50 +27,50 @@ from bot.rendering.formatter import sanitize
 log = logging.getLogger(__name__)
 
 KEPT = 3600.0
-"""Seconds."""
 _AGAIN = 60.0
-"""Seconds until we ask again, if Slack did not tell."""
+"""The cache lifetime of a failed lookup or of a deactivated user's profile."""
 _PATIENCE = 1.0
-"""Seconds that we wait for a name."""
+"""How long an interaction waits for a profile."""
 _MANY = 10_000
 MOST_MENTIONS = 50
-_ONE_BY_ONE, _AT_ONCE = 50, 5
-"""We ask for up to 50 people one by one, 5 at a time. For more we read the list of all."""
-_PAGES, _SEARCHED, _PAGE = 100, 5, 1000
-"""The most pages that we read of the list of all people; that we search for a name; and the people on a
-page."""
+_ONE_BY_ONE = 50
+"""The number of `users.info` calls above which `users.list` is used instead."""
+_AT_ONCE = 5
+_PAGES = 100
+_SEARCHED = 5
+_PAGE = 1000
 _LONGEST = 60.0
-"""The most seconds that we wait for a rate limit."""
 _MENTION = re.compile(r"<@([A-Z0-9]{2,20})(?:\|([^<>]*))?>")
 
 
 @frozen
 class Profile:
+    """The details of a Slack user that Convenor needs."""
+
     name: str = ""
     locale: str = ""
     zone: str = ""
     administrator: bool = False
     known: bool = False
-    """False: Slack did not tell."""
+    """False if the lookup failed, in which case all other fields have their defaults."""
     bot: bool = False
     deactivated: bool = False
     team: str = ""
-    """Their workspace. In a shared channel it can be another one."""
+    """The id of the user's own workspace, which may differ from the channel's in a shared channel."""
     organisation: str = ""
-    """The organisation of their workspace, if it has one."""
+    """The id of the Enterprise Grid organisation of the user's workspace, or ""."""
 
-    def facts(self, sighting: MemberStatus | None = None, **more: Any) -> PlatformInfo:
-        """What of it matters to the engine."""
-        zone = known_zone(self.zone) or ""
-        known = PlatformInfo(
-            name=self.name, current=bool(self.name), locale=self.locale, zone=zone, sighting=sighting
+    def facts(self, sighting: MemberStatus | None = None) -> PlatformInfo:
+        """Convert the profile, and optionally a member status, to `PlatformInfo` for the engine."""
+        timezone = known_zone(self.zone) or ""
+        return PlatformInfo(
+            name=self.name, current=bool(self.name), locale=self.locale, zone=timezone, sighting=sighting
         )
-        return replace(known, **more) if more else known
 
 
 @frozen
 class Mentions(Mapping[str, AccountRef]):
-    """Accounts by their mentions. Slack's own form, `<@U1>`, is always understood."""
+    """A mapping from mention text to accounts. Slack's raw form, `<@U1>`, always resolves."""
 
     team: str
     known: Mapping[str, AccountRef] = field(default_factory=dict)
@@ -92,7 +92,7 @@ class Mentions(Mapping[str, AccountRef]):
 
 @frozen
 class Typed:
-    """What somebody typed, with names in place of ids."""
+    """User input in which mentions have been replaced by names, with the accounts that they refer to."""
 
     text: str
     mentions: Mentions
@@ -101,38 +101,43 @@ class Typed:
     deactivated: frozenset[AccountRef]
 
     def add_to(self, known: PlatformInfo) -> PlatformInfo:
-        """Adds the people who are mentioned."""
+        """Return a copy of `info` that includes the mentioned accounts."""
         return replace(
             known, mentions=self.mentions, names=self.names, bots=self.bots, deactivated=self.deactivated
         )
 
 
 class Directory:
+    """A cache of Slack user profiles, filled from `users.info` and `users.list`."""
+
     def __init__(self, workspaces: Workspaces) -> None:
         self._workspaces = workspaces
         self._kept: OrderedDict[tuple[str, str], tuple[float, Profile]] = OrderedDict()
         self._asked: dict[tuple[str, str], asyncio.Task[Profile]] = {}
 
     async def may(self, team: str, scope: str) -> bool | None:
-        """Whether a workspace gave us this permission. None: we cannot tell."""
+        """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
         return await self._workspaces.allows(team, scope)
 
     def forget(self, team: str, user: str) -> None:
-        """What we know of them may be old."""
+        """Remove a user's profile from the cache."""
         self._kept.pop((team, user), None)
 
     def at_hand(self, team: str, user: str) -> Profile:
-        """What we know already, without asking."""
-        kept = self._kept.get((team, user))
-        return kept[1] if kept is not None else Profile()
+        """Return the cached profile, even if it has expired, or an empty profile. Slack is not called."""
+        cached = self._kept.get((team, user))
+        return cached[1] if cached is not None else Profile()
 
     async def of(self, team: str, user: str) -> Profile:
-        """What Slack says of somebody. Empty if it takes too long. Requests at the same time share one
-        call."""
+        """Return a user's profile from the cache, or else from Slack.
+
+        Concurrent lookups of one user share an API call. If Slack takes more than a second, the expired
+        cache entry or an empty profile is returned.
+        """
         key = (team, user)
-        kept = self._kept.get(key)
-        if kept is not None and kept[0] > time.monotonic():
-            return kept[1]
+        cached = self._kept.get(key)
+        if cached is not None and cached[0] > time.monotonic():
+            return cached[1]
         task = self._asked.get(key)
         if task is None:
             task = self._asked[key] = asyncio.create_task(self._ask(team, user))
@@ -143,25 +148,25 @@ class Directory:
         return self.at_hand(team, user)
 
     async def _ask(self, team: str, user: str, *, waits: bool = False) -> Profile:
-        """`waits`: for a rate limit."""
-        profile, kept = Profile(), _AGAIN
+        """Call `users.info` and cache the result. With `retry`, try once more after a rate limit."""
+        profile, cache_seconds = Profile(), _AGAIN
         try:
             client = await self._workspaces.client(team)
-            await self._workspaces.learn_site(team)  # For links in the answer.
-            ask = partial(client.users_info, user=user, include_locale=True)
-            answer = await (patiently(ask) if waits else ask())
-            entry = answer.get("user")
-            if isinstance(entry, dict):
-                profile = profile_of(entry, team)
-                # They may be back soon.
-                kept = _AGAIN if profile.deactivated else KEPT
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
+            await self._workspaces.learn_site(team)  # The reply may contain message links.
+            call = partial(client.users_info, user=user, include_locale=True)
+            response = await (patiently(call) if waits else call())
+            user_data = response.get("user")
+            if isinstance(user_data, dict):
+                profile = profile_of(user_data, team)
+                # A deactivated user may be reactivated soon.
+                cache_seconds = _AGAIN if profile.deactivated else KEPT
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
             log.info(
                 "no profile: %s",
-                get_error_code(fault) or type(fault).__name__,
+                get_error_code(error) or type(error).__name__,
                 extra={"action": "no_profile"},
             )
-        self._kept[team, user] = (time.monotonic() + kept, profile)
+        self._kept[team, user] = (time.monotonic() + cache_seconds, profile)
         self._kept.move_to_end((team, user))
         while len(self._kept) > _MANY:
             self._kept.popitem(last=False)
@@ -170,28 +175,34 @@ class Directory:
     async def many(
         self, team: str, users: Sequence[str], workspace: str, *, fresh: bool = False
     ) -> Mapping[str, Profile]:
-        """What Slack says of each of them, however long it takes. `fresh`: also if it was asked a moment ago."""
-        for user in users if fresh else ():
-            self.forget(team, user)
+        """Return the profiles of many users by user id, without a time limit.
+
+        A user who cannot be looked up gets an empty profile. With `refresh`, the cache is ignored.
+        """
+        if fresh:
+            for user in users:
+                self.forget(team, user)
         now = time.monotonic()
-        kept = {user: self._kept.get((team, user), (0.0, Profile())) for user in users}
-        missing = {user for user, (until, profile) in kept.items() if until <= now or not profile.known}
-        profiles = {user: profile for user, (_, profile) in kept.items() if user not in missing}
+        cached = {user: self._kept.get((team, user), (0.0, Profile())) for user in users}
+        missing = {
+            user for user, (expires_at, profile) in cached.items() if expires_at <= now or not profile.known
+        }
+        profiles = {user: profile for user, (_, profile) in cached.items() if user not in missing}
         if len(missing) > _ONE_BY_ONE:
             profiles |= await self._from_list(team, workspace, missing)
             missing -= profiles.keys()
-        asking = asyncio.Semaphore(_AT_ONCE)
+        semaphore = asyncio.Semaphore(_AT_ONCE)
 
-        async def ask(user: str) -> Profile:
-            async with asking:
+        async def load(user: str) -> Profile:
+            async with semaphore:
                 return await self._ask(team, user, waits=True)
 
-        some = sorted(missing)[:_ONE_BY_ONE]
-        profiles |= dict(zip(some, await asyncio.gather(*map(ask, some)), strict=True))
+        batch = sorted(missing)[:_ONE_BY_ONE]
+        profiles |= dict(zip(batch, await asyncio.gather(*map(load, batch)), strict=True))
         return {user: profiles.get(user, Profile()) for user in users}
 
     async def _from_list(self, team: str, workspace: str, wanted: Collection[str]) -> Mapping[str, Profile]:
-        """Reads the list of all people until everybody wanted is found."""
+        """Page through `users.list` until all the given users are found."""
         profiles: dict[str, Profile] = {}
         async for user in self._everybody(team, workspace, _PAGES):
             if user.get("id") in wanted:
@@ -203,72 +214,80 @@ class Directory:
     async def called(
         self, team: str, workspace: str, wanted: Collection[str]
     ) -> Mapping[str, tuple[str, Profile]]:
-        """Finds people by names that were typed without a mention. A name counts if only one person has it.
-        In large workspaces we search only the first 5,000 people."""
+        """Map names that were typed without a mention to user ids and profiles.
+
+        A name is included only if exactly one active human user has it. Only the first 5,000 users of a
+        workspace are searched.
+        """
         matches: dict[str, list[tuple[str, Profile]]] = {name: [] for name in wanted}
         async for user in self._everybody(team, workspace, _SEARCHED):
             profile, names = profile_of(user, team), _called(user)
-            for name in () if profile.bot or profile.deactivated else wanted:
+            if profile.bot or profile.deactivated:
+                continue
+            for name in wanted:
                 if name.removeprefix("@").casefold() in names:
                     matches[name].append((str(user.get("id") or ""), profile))
-        return {name: people[0] for name, people in matches.items() if len(people) == 1}
+        return {name: users[0] for name, users in matches.items() if len(users) == 1}
 
     async def _everybody(self, team: str, workspace: str, pages: int) -> AsyncIterator[Mapping[str, Any]]:
         cursor = ""
         try:
             client = await self._workspaces.client(team, retry=True, workspace=workspace)
             for _ in range(pages):
-                answer = await patiently(client.users_list, limit=_PAGE, cursor=cursor, include_locale=True)
-                for user in answer.get("members") or ():
+                response = await patiently(client.users_list, limit=_PAGE, cursor=cursor, include_locale=True)
+                for user in response.get("members") or ():
                     if isinstance(user, dict):
                         yield user
-                cursor = str((answer.get("response_metadata") or {}).get("next_cursor") or "")
+                cursor = str((response.get("response_metadata") or {}).get("next_cursor") or "")
                 if not cursor:
                     break
-        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
             log.info(
-                "no list: %s", get_error_code(fault) or type(fault).__name__, extra={"action": "no_profile"}
+                "no list: %s", get_error_code(error) or type(error).__name__, extra={"action": "no_profile"}
             )
 
     async def read(self, team: str, text: str, taken: Container[str] = ()) -> Typed:
-        """Turns mentions into names: `<@U1>` into `@ana`. Names that are `taken` mean something else in this
-        text."""
+        """Replace user mentions by names, such as `<@U1>` by `@ana`.
+
+        Names in `reserved` already mean something else in this text, so they are not used.
+        """
         if "<@" not in text:
             return Typed(text, Mentions(team, {}), {}, frozenset(), frozenset())
         users = list(dict.fromkeys(match[1] for match in _MENTION.finditer(text)))[:MOST_MENTIONS]
         profiles = dict(
             zip(users, await asyncio.gather(*(self.of(team, user) for user in users)), strict=True)
         )
-        homes = {
-            user: await self._workspaces.home(one.team, one.organisation) for user, one in profiles.items()
+        teams = {
+            user: await self._workspaces.home(profile.team, profile.organisation)
+            for user, profile in profiles.items()
         }
-        known: dict[str, AccountRef] = {}
+        accounts: dict[str, AccountRef] = {}
         names: dict[AccountRef, str] = {}
 
-        def account_of(user: str) -> AccountRef:
-            return AccountRef(PLATFORM, homes.get(user) or team, user)
+        def make_account(user: str) -> AccountRef:
+            return AccountRef(PLATFORM, teams.get(user) or team, user)
 
-        def named(match: re.Match[str]) -> str:
-            account = account_of(match[1])
+        def replace_mention(match: re.Match[str]) -> str:
+            account = make_account(match[1])
             name = (profiles[match[1]].name if match[1] in profiles else "") or match[2] or ""
             if name:
                 names[account] = name
-            return mention(account, name, known, taken)
+            return mention(account, name, accounts, taken)
 
-        def those(fitting: Callable[[Profile], bool]) -> frozenset[AccountRef]:
-            return frozenset(account_of(user) for user in users if fitting(profiles[user]))
+        def filter_accounts(predicate: Callable[[Profile], bool]) -> frozenset[AccountRef]:
+            return frozenset(make_account(user) for user in users if predicate(profiles[user]))
 
         return Typed(
-            _MENTION.sub(named, text),
-            Mentions(team, known),
+            _MENTION.sub(replace_mention, text),
+            Mentions(team, accounts),
             names,
-            those(lambda profile: profile.bot),
-            those(lambda profile: profile.deactivated),
+            filter_accounts(lambda profile: profile.bot),
+            filter_accounts(lambda profile: profile.deactivated),
         )
 
 
 def _called(user: Mapping[str, Any]) -> set[str]:
-    """All names of somebody, also the first name alone."""
+    """Return all names of a user, and the first word of each, case-folded."""
     profile = get_section(user, "profile")
     names = (profile.get("display_name"), profile.get("real_name"), user.get("real_name"), user.get("name"))
     folded = {str(name).casefold() for name in names if name}
@@ -276,12 +295,14 @@ def _called(user: Mapping[str, Any]) -> set[str]:
 
 
 def profile_of(user: Mapping[str, object], team: str) -> Profile:
-    """`team` is the workspace or organisation that we asked."""
-    within = get_section(user, "enterprise_user")
-    organisation = str(within.get("enterprise_id") or "")
-    rights = within if organisation == team else user
-    given = user.get("profile")
-    profile: Mapping[str, object] = given if isinstance(given, dict) else {}
+    """Build a profile from a Slack user object.
+
+    `team` is the id of the workspace or organisation that was queried.
+    """
+    enterprise_user = get_section(user, "enterprise_user")
+    enterprise_id = str(enterprise_user.get("enterprise_id") or "")
+    roles = enterprise_user if enterprise_id == team else user
+    profile = get_section(user, "profile")
     name = (
         profile.get("display_name")
         or profile.get("real_name")
@@ -294,23 +315,23 @@ def profile_of(user: Mapping[str, object], team: str) -> Profile:
         sanitize(str(name)).strip()[:100],
         locale,
         str(user.get("tz") or ""),
-        # In a shared channel, people from elsewhere administer their own workspace.
-        administrator=bool(rights.get("is_admin") or rights.get("is_owner")) and not user.get("is_stranger"),
+        # An external user in a shared channel is an administrator of their own workspace only.
+        administrator=bool(roles.get("is_admin") or roles.get("is_owner")) and not user.get("is_stranger"),
         known=bool(user),
         bot=bool(user.get("is_bot")) or user.get("id") == "USLACKBOT",
         deactivated=bool(user.get("deleted")),
         team=str(user.get("team_id") or ""),
-        organisation=organisation,
+        organisation=enterprise_id,
     )
 
 
 async def patiently(call: Any, **given: Any) -> Any:
-    """Calls the Web API. After a rate limit it tries once more."""
+    """Call a Web API method, and retry once if it is rate limited for at most a minute."""
     try:
         return await call(**given)
-    except API_ERRORS as fault:
-        wait = retry_after(fault)
-        if wait is None or wait > _LONGEST:
+    except API_ERRORS as error:
+        delay = retry_after(error)
+        if delay is None or delay > _LONGEST:
             raise
-    await asyncio.sleep(wait)
+    await asyncio.sleep(delay)
     return await call(**given)

@@ -1,4 +1,4 @@
-"""Slack's error codes, and what they mean for us."""
+"""Classification of Slack's error codes."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from slack_sdk.errors import SlackApiError, SlackClientError
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 
 API_ERRORS = (SlackClientError, ClientError, TimeoutError)
-"""What a failed call of the Web API raises."""
+"""The exceptions that a failed Web API call can raise."""
 SHUT_OUT = frozenset(("not_in_channel", "channel_not_found"))
-"""Somebody has to invite us first. Slack does not even find private channels that we are not in."""
+"""Errors that mean the bot must be invited first. Slack reports private channels as not found."""
 GONE = frozenset(
     (
         "is_archived",
@@ -40,7 +40,7 @@ GONE = frozenset(
         "access_denied",
     )
 )
-"""Trying again does not help."""
+"""Errors for which retrying does not help."""
 DENIED = frozenset(
     (
         "invalid_auth",
@@ -56,11 +56,11 @@ DENIED = frozenset(
         "access_denied",
     )
 )
-"""Something is wrong with our token. An operator can mend it."""
+"""Errors caused by the token, which an operator can fix."""
 UNSURE = frozenset(("internal_error", "fatal_error", "service_unavailable", "request_timeout"))
-"""Slack may have done it, or some of it."""
+"""Errors after which the call may still have taken effect, fully or in part."""
 TOO_LATE = frozenset(("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged"))
-"""A window opens only once, within three seconds of a press."""
+"""Errors for a trigger id that is used twice, or more than three seconds after the interaction."""
 CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
     (
         "not_found",
@@ -77,7 +77,7 @@ CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
         "not_enabled",
     )
 )
-"""Why an answer is refused on ordinary days. All other codes are faults of ours, or of the installation."""
+"""Errors that occur in normal use. Any other code indicates a bug or a broken installation."""
 _HINDRANCES = {
     "is_archived": DeliveryFailure.ARCHIVED,
     "restricted_action": DeliveryFailure.LOCKED,
@@ -93,24 +93,24 @@ _HINDRANCES = {
     "user_disabled": DeliveryFailure.CLOSED,
 }
 _LIMITED = frozenset(("ratelimited", "rate_limited"))
-"""Slack spells it both ways."""
+"""Slack uses both spellings."""
 UNFIT = "invalid_blocks"
 RETRY_AFTER = 30.0
-"""Seconds to wait if Slack gives no number."""
+"""The delay after a rate limit response that has no Retry-After header."""
 
 
 class Unfit(GatewayError):
-    """Slack does not take one of the blocks there."""
+    """Slack's rejection of a block in a message (`invalid_blocks`)."""
 
 
 def get_error_code(fault: BaseException) -> str:
-    """The error code in Slack's answer. Empty if there is none."""
+    """Return the error code in the Slack response attached to an exception, or "" if there is none."""
     data = getattr(getattr(fault, "response", None), "data", None)
     return str(data.get("error") or "") if isinstance(data, dict) else ""
 
 
 def retry_after(fault: BaseException) -> float | None:
-    """The seconds to wait, if it was a rate limit."""
+    """Return the seconds to wait after a rate limit error, or None for any other error."""
     response = getattr(fault, "response", None)
     if get_error_code(fault) not in _LIMITED and getattr(response, "status_code", 0) != 429:
         return None
@@ -120,15 +120,15 @@ def retry_after(fault: BaseException) -> float | None:
 
 
 def gateway_error(fault: BaseException) -> GatewayError:
-    """What a failed call means for the message that it should have sent."""
+    """Convert a failed API call to a `GatewayError` that tells the outbox whether and when to retry."""
     if not isinstance(fault, SlackApiError):
-        fate = (
+        outcome = (
             DeliveryOutcome.NOT_SENT if isinstance(fault, ClientConnectorError) else DeliveryOutcome.UNKNOWN
         )
-        return GatewayError(f"Slack could not be reached ({type(fault).__name__})", fate=fate, away=True)
-    wait = retry_after(fault)
-    if wait is not None:
-        return GatewayError("Slack asks to wait", retry_after=wait)
+        return GatewayError(f"Slack could not be reached ({type(fault).__name__})", fate=outcome, away=True)
+    delay = retry_after(fault)
+    if delay is not None:
+        return GatewayError("Slack asks to wait", retry_after=delay)
     code = get_error_code(fault)
     if code in SHUT_OUT:
         message = "Convenor is not in this channel: somebody there types /invite @Convenor"
@@ -140,5 +140,5 @@ def gateway_error(fault: BaseException) -> GatewayError:
         return GatewayError(f"Slack had a fault ({code or status})", fate=DeliveryOutcome.UNKNOWN, away=True)
     if code == UNFIT:
         return Unfit(f"Slack refused it ({code})", permanent=True, hindrance=DeliveryFailure.UNFIT)
-    hindrance = _HINDRANCES.get(code)
-    return GatewayError(f"Slack refused it ({code})", permanent=code in GONE, hindrance=hindrance)
+    failure = _HINDRANCES.get(code)
+    return GatewayError(f"Slack refused it ({code})", permanent=code in GONE, hindrance=failure)

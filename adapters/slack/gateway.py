@@ -1,7 +1,7 @@
-"""Posts and edits messages in Slack.
+"""Posting, editing and deleting Slack messages for the outbox.
 
-A long message goes on in its thread. We read no messages, so nobody can look whether one arrived: what is sent again
-says that it may be a repeat.
+A long message continues in its thread. The app does not read messages, so it cannot check whether one was
+delivered. A message that is sent again therefore says that it may be a duplicate.
 """
 
 from __future__ import annotations
@@ -29,26 +29,33 @@ from bot.models.interactions import MessageContent
 from bot.ports import SearchUnsupportedError, UnavailableError
 
 PLAINLY: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
-"""Slack shall not turn words into links and mentions. In edits it would."""
+"""Arguments that stop Slack from turning text into links and mentions, as it would in edits."""
 
 
 class SlackGateway:
+    """The gateway that delivers outbox messages through Slack's Web API."""
+
     def __init__(self, workspaces: Workspaces, pace: RateLimiter) -> None:
         self._workspaces = workspaces
         self._pace = pace
         self._without_charts: set[str] = set()
-        """Workspaces that refused one: there, results are lines."""
+        """Workspaces that have rejected a chart. Results are rendered as text there."""
 
     def place(self, channel: ChannelRef) -> str:
-        """Each workspace has a token of its own."""
+        """Return the address of the channel's workspace. Each has its own token, so each can fail separately."""
         return f"{PLATFORM}:{channel.space}/"
 
     async def reach(self, place: str) -> None:
+        """Check with `auth.test` that a workspace is reachable, and raise `GatewayError` if it is not."""
         channel = ChannelRef.parse(place)
         with self._translated(channel, f"{channel.space} auth.test"):
             await (await self._workspaces.client(channel.space)).auth_test()
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+        """Post a message, or set a user group's members if the address is a role.
+
+        If Slack rejects a chart, the message is posted again with text in its place.
+        """
         if channel.is_role:
             return await self._give(channel, view.bearers)
         try:
@@ -59,10 +66,9 @@ class SlackGateway:
             return await self._post(channel, view)
 
     def _has_chart(self, channel: ChannelRef, view: MessageContent) -> bool:
-        """Whether a chart may be what Slack refused. From now on there are lines in this workspace."""
-        if channel.space in self._without_charts or not any(
-            isinstance(each, Breakdown) for each in view.blocks
-        ):
+        """Disable charts in the workspace if one may have caused the rejection, and return whether it did."""
+        has_chart = any(isinstance(block, Breakdown) for block in view.blocks)
+        if not has_chart or channel.space in self._without_charts:
             return False
         self._without_charts.add(channel.space)
         return True
@@ -74,50 +80,53 @@ class SlackGateway:
         self._must_be_free(str(channel.home))
         with self._translated(channel, f"{channel.space} auth.test"):
             await self._workspaces.learn_site(channel.space)
-        answered = PageIds.parse(view.answers.message).first if view.answers and not channel.thread else ""
-        pages = self._pages(channel, view, 1 if answered else MAX_PAGES)
+        parent_ts = PageIds.parse(view.answers.message).first if view.answers and not channel.thread else ""
+        pages = self._pages(channel, view, 1 if parent_ts else MAX_PAGES)
         if view.rings:
             pages[0] = ringing(pages[0], view.rings)
         try:
-            place, first = await self._send(channel, pages, 0, answered)
-        except GatewayError as fault:
-            is_closed = fault.permanent and fault.hindrance not in (
+            conversation, first_ts = await self._send(channel, pages, 0, parent_ts)
+        except GatewayError as error:
+            is_closed = error.permanent and error.hindrance not in (
                 DeliveryFailure.SHUT_OUT,
                 DeliveryFailure.UNFIT,
             )
-            if not (is_closed and (answered or channel.thread)):
+            if not (is_closed and (parent_ts or channel.thread)):
                 raise
-            await self._wait_briefly(
-                str(channel.home)
-            )  # The thread is gone or locked, so the channel has it.
+            # The thread was deleted or locked, so post in the channel instead.
+            await self._wait_briefly(str(channel.home))
             return await self._post(channel.home, replace(view, answers=None))
-        # To edit a private message we need the id of its conversation.
-        ids = PageIds(place if channel.is_private else "", first, single=bool(answered))
+        # Editing a direct message requires the id of its conversation.
+        ids = PageIds(conversation if channel.is_private else "", first_ts, single=bool(parent_ts))
         with partly_posted():
             ids = await self._post_rest(channel, ids, pages, view)
         if view.is_pinned:
-            with suppress(*API_ERRORS):  # It is optional, and somebody may pin it by hand.
+            with suppress(*API_ERRORS):  # Pinning is optional, and a user can do it by hand.
                 client = await self._workspaces.client(channel.space)
-                await client.pins_add(channel=channel.channel, timestamp=first)
+                await client.pins_add(channel=channel.channel, timestamp=first_ts)
         return MessageRef(channel, str(ids))
 
     async def _give(self, role: ChannelRef, bearers: Sequence[AccountRef]) -> MessageRef:
-        """A user group has these people now, and nobody else. It cannot be empty: then it stays as it is."""
+        """Replace the members of a user group. Slack forbids empty groups, so an empty list changes nothing."""
         if bearers:
             try:
                 with self._translated(role, f"{role.space} usergroups.users.update"):
                     client = await self._workspaces.client(role.space)
-                    users = ",".join(each.user for each in bearers)
+                    users = ",".join(account.user for account in bearers)
                     await client.usergroups_users_update(
                         usergroup=role.channel.removeprefix(ROLE), users=users
                     )
-            except GatewayError as fault:
-                if fault.permanent:  # An administrator may allow it.
-                    fault.hindrance = DeliveryFailure.SHUT_OUT
+            except GatewayError as error:
+                if error.permanent:  # A workspace administrator can grant the permission.
+                    error.hindrance = DeliveryFailure.SHUT_OUT
                 raise
         return MessageRef(role, "")
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+        """Update a posted message and its continuation pages, or a user group's members.
+
+        The returned reference includes any pages that were added.
+        """
         if message.channel.is_role:
             return await self._give(message.channel, view.bearers)
         try:
@@ -134,14 +143,14 @@ class SlackGateway:
         with partly_posted():
             try:
                 if view.doubted and len(pages) > 1 + len(ids.rest):
-                    raise SearchUnsupportedError  # Some of the others may be there already.
-                for page, each in enumerate(ids.rest, 1):
-                    shown = pages[page] if page < len(pages) else _emptied(view)
-                    await self._update(message.channel, ids, each, shown)
+                    raise SearchUnsupportedError  # An earlier attempt may have posted some of the new pages.
+                for page, ts in enumerate(ids.rest, 1):
+                    rendered = pages[page] if page < len(pages) else _emptied(view)
+                    await self._update(message.channel, ids, ts, rendered)
             except SearchUnsupportedError:
                 ids = await self._keep_one_message(message.channel, ids, view)
-            except GatewayError as fault:
-                if not fault.permanent:
+            except GatewayError as error:
+                if not error.permanent:
                     raise
                 ids = await self._keep_one_message(message.channel, ids, view)
             else:
@@ -149,51 +158,50 @@ class SlackGateway:
         return MessageRef(message.channel, str(ids))
 
     async def delete(self, message: MessageRef) -> None:
-        """It is no error if somebody deleted it before."""
+        """Delete a message and its continuation pages. Permanent errors, such as a missing message, are ignored."""
         if message.channel.is_role:
             return
         ids, channel = PageIds.parse(message.message), message.channel
-        for each in (*ids.rest, ids.first):
+        for ts in (*ids.rest, ids.first):
             try:
                 with self._translated(channel, f"{channel.space} chat.delete"):
                     client = await self._workspaces.client(channel.space)
-                    await client.chat_delete(channel=ids.place or channel.channel, ts=each)
-            except GatewayError as fault:
-                if not fault.permanent:
+                    await client.chat_delete(channel=ids.place or channel.channel, ts=ts)
+            except GatewayError as error:
+                if not error.permanent:
                     raise
 
     async def _post_rest(
         self, channel: ChannelRef, ids: PageIds, pages: Sequence[Rendered], view: MessageContent
     ) -> PageIds:
-        """Posts the missing pages in the thread."""
+        """Post the pages that do not exist yet in the message's thread."""
         try:
             for page in range(1 + len(ids.rest), len(pages)):
                 await self._wait_briefly(str(channel.home))
                 _, message_id = await self._send(channel, pages, page, ids.first)
                 ids = replace(ids, rest=(*ids.rest, message_id))
-        except GatewayError as fault:
-            if not fault.permanent:
+        except GatewayError as error:
+            if not error.permanent:
                 raise
             return await self._keep_one_message(channel, ids, view)
         return ids
 
     async def _keep_one_message(self, channel: ChannelRef, ids: PageIds, view: MessageContent) -> PageIds:
-        """From now on it is one message, cut if it is too long. The other pages are emptied."""
+        """Reduce a post permanently to one message, truncated if necessary, and blank its other pages."""
         await self._update(channel, ids, ids.first, self._pages(channel, view, 1)[0])
-        for each in ids.rest:
+        for ts in ids.rest:
             try:
-                await self._update(channel, ids, each, _emptied(view))
-            except GatewayError as fault:
-                if not fault.permanent:
+                await self._update(channel, ids, ts, _emptied(view))
+            except GatewayError as error:
+                if not error.permanent:
                     raise
         return replace(ids, rest=(), single=True)
 
     async def _send(
         self, channel: ChannelRef, pages: Sequence[Rendered], page: int, first: str = ""
     ) -> tuple[str, str]:
-        """Posts one page. Returns the ids of the conversation and of the message. `first`: the message whose
-        thread it goes to."""
-        given: dict[str, Any] = {
+        """Post one page, in the thread of `parent_ts` if given. Return its conversation id and timestamp."""
+        kwargs: dict[str, Any] = {
             "channel": channel.channel.removeprefix(PRIVATE),
             "text": pages[page].text,
             "blocks": pages[page].blocks,
@@ -202,21 +210,21 @@ class SlackGateway:
             **PLAINLY,
         }
         if channel.thread or first:
-            given["thread_ts"] = channel.thread or first
-        if (channel.thread or first) and not page:
-            # Else only who follows the thread would see it. Slack takes this now or never.
-            given["reply_broadcast"] = True
+            kwargs["thread_ts"] = channel.thread or first
+            if page == 0:
+                # Otherwise only the thread's followers would see it. Slack cannot broadcast it later.
+                kwargs["reply_broadcast"] = True
         self._pace.taken(str(channel.home))
         with self._translated(channel, str(channel.home)):
             client = await self._workspaces.client(channel.space)
-            answer = await client.chat_postMessage(**given)
-        return str(answer.get("channel") or ""), str(answer.get("ts") or "")
+            response = await client.chat_postMessage(**kwargs)
+        return str(response.get("channel") or ""), str(response.get("ts") or "")
 
     async def _update(self, channel: ChannelRef, ids: PageIds, message: str, shown: Rendered) -> None:
-        limit = f"{channel.space} chat.update"
+        limit_key = f"{channel.space} chat.update"
         try:
-            self._must_be_free(limit)
-            with self._translated(channel, limit):
+            self._must_be_free(limit_key)
+            with self._translated(channel, limit_key):
                 client = await self._workspaces.client(channel.space)
                 await client.chat_update(
                     channel=ids.place or channel.channel,
@@ -225,36 +233,38 @@ class SlackGateway:
                     blocks=shown.blocks,
                     **PLAINLY,
                 )
-        except GatewayError as fault:
-            fault.alone = fault.hindrance is None  # Edits are counted apart from new messages.
+        except GatewayError as error:
+            error.alone = error.hindrance is None  # Edits and new messages have separate rate limits.
             raise
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
-        """We read nobody's messages, so we cannot look."""
+        """Raise `SearchUnsupportedError`, because the app has no scope for reading messages."""
         raise SearchUnsupportedError
 
     async def _wait_briefly(self, what: str) -> None:
-        """Waits up to a second for the rate limit."""
-        if (wait := self._pace.wait(what)) > PAUSE:
+        """Wait up to a second for a rate limit, and raise `GatewayError` if it lasts longer."""
+        if (delay := self._pace.wait(what)) > PAUSE:
             self._must_be_free(what)
-        await asyncio.sleep(wait)
+        await asyncio.sleep(delay)
 
     def _must_be_free(self, what: str) -> None:
-        if (wait := self._pace.wait(what)) > 0:
-            raise GatewayError("not yet: Slack takes one message a second", retry_after=wait)
+        if (delay := self._pace.wait(what)) > 0:
+            raise GatewayError("not yet: Slack takes one message a second", retry_after=delay)
 
     @contextmanager
     def _translated(self, channel: ChannelRef, limit: str) -> Iterator[None]:
         try:
             yield
-        except NotInstalledError as missing:
-            raise GatewayError("Convenor is not installed in this workspace", permanent=True) from missing
-        except UnavailableError as trouble:
-            raise GatewayError(str(trouble), away=True) from trouble
-        except API_ERRORS as fault:
-            if (wait := retry_after(fault)) is not None:
-                self._pace.taken(limit, wait)
-            raise gateway_error(fault) from fault
+        except NotInstalledError as not_installed:
+            raise GatewayError(
+                "Convenor is not installed in this workspace", permanent=True
+            ) from not_installed
+        except UnavailableError as unavailable:
+            raise GatewayError(str(unavailable), away=True) from unavailable
+        except API_ERRORS as error:
+            if (delay := retry_after(error)) is not None:
+                self._pace.taken(limit, delay)
+            raise gateway_error(error) from error
 
 
 def _emptied(view: MessageContent) -> Rendered:

@@ -1,4 +1,7 @@
-"""HTTP mode: checks what Slack posts to us. Requests that are not signed, too old or malformed get a 4xx."""
+"""HTTP mode: verifying the requests that Slack posts, and passing them to Bolt.
+
+Unsigned, expired and malformed requests get a 4xx response.
+"""
 
 from __future__ import annotations
 
@@ -20,14 +23,14 @@ log = logging.getLogger(__name__)
 
 EVENTS = "/slack/events"
 BOLT_FAULTS = (AttributeError, LookupError, TypeError, ValueError)
-"""What bolt raises for a payload that it does not understand."""
+"""The exceptions that Bolt raises for a payload that it does not understand."""
 _SSL_CHECK = re.compile(rb"(?:^|&)ssl_check=1(?:&|$)")
 _SHORT = 1000
-"""Bytes: such a request has two short fields."""
+"""How much of a body is searched for an SSL check, which has only two short fields."""
 
 
 class _SignatureClock(signature.Clock):
-    """Our clock for the verifier. Bolt's own check uses the machine's clock, but ours is corrected by Slack's."""
+    """The signature verifier's clock. Unlike Bolt's system clock, it is corrected for skew against Slack."""
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
@@ -37,13 +40,16 @@ class _SignatureClock(signature.Clock):
 
 
 class Http:
+    """The handler for the app's Request URL, which receives events, commands and interactions."""
+
     def __init__(self, secret: str, clock: Clock, app: AsyncApp) -> None:
         self._verifier = signature.SignatureVerifier(secret, _SignatureClock(clock))
         self._app = app
 
     async def serve(self, arrived: HttpRequest) -> HttpResponse:
+        """Verify a request's signature, dispatch it to Bolt and return Bolt's response."""
         if arrived.query.get("ssl_check") == "1" or _SSL_CHECK.search(arrived.body[:_SHORT]):
-            # Slack checks our certificate now and then, without a signature.
+            # Slack occasionally checks the TLS certificate with an unsigned request.
             return HttpResponse(200)
         if arrived.method != "POST":
             return HttpResponse(405)
@@ -54,26 +60,23 @@ class Http:
         if payload is None:
             return _refused(400, "malformed")
         try:
-            # It was checked. As "socket_mode", bolt does not read it again.
+            # The request is verified and parsed. In "socket_mode", Bolt does not parse it again.
             response = await self._app.async_dispatch(AsyncBoltRequest(mode="socket_mode", body=payload))
         except BOLT_FAULTS:
             return _refused(400, "malformed")
-        kind = response.first_headers().get("content-type", "text/plain; charset=utf-8")
-        return HttpResponse(response.status, (response.body or "").encode(), kind)
+        content_type = response.first_headers().get("content-type", "text/plain; charset=utf-8")
+        return HttpResponse(response.status, (response.body or "").encode(), content_type)
 
     def _signed(self, body: bytes, headers: Mapping[str, str]) -> bool:
         try:
             return self._verifier.is_valid_request(body, dict(headers))
-        except (
-            ValueError,
-            TypeError,
-            OverflowError,
-        ):  # A malformed timestamp or signature, or a body not in UTF-8.
+        except (ValueError, TypeError, OverflowError):
+            # The timestamp or the signature is malformed, or the body is not UTF-8.
             return False
 
 
 def _read(body: bytes, content_type: str) -> dict[str, Any] | None:
-    """The payload. None: Slack does not send such a thing."""
+    """Parse a JSON or form-encoded request body. Return None if it is not a Slack payload."""
     try:
         text = body.decode("utf-8")
         if content_type.partition(";")[0].strip() == "application/json":

@@ -1,31 +1,37 @@
-"""Slack's limits, in characters and counts, as published (developer documentation, JSDoc of its types)."""
+"""Slack's size limits, from its developer documentation and the JSDoc of its types. Lengths are in characters."""
 
 from __future__ import annotations
 
 BLOCKS = 50
-"""In one message."""
+"""Blocks in one message."""
 SECTION = 3000
 ALL_TEXT = 12_000
-"""All blocks of a message together. Slack refuses a little above 13,000, and documents it nowhere."""
+"""Text in all blocks of a message. Slack's undocumented limit is slightly above 13,000."""
 HEADER = 100
-"""Slack takes 150, but long headings are hard to read."""
+"""Slack allows 150, but long headings are hard to read."""
 LABEL = 75
-"""The text of a button, and of a choice in a menu."""
+"""The text of a button or a menu option."""
 ROW = 5
-"""Buttons in a row. Slack allows 25."""
+"""Slack allows 25."""
 FALLBACK = 3900
-"""The text beside the blocks. An edit takes 4000."""
+"""The fallback text that accompanies the blocks. `chat.update` allows 4,000."""
 OPTIONS = 100
 OPTION_VALUE = 75
-"""150 by some sources; the smaller one is safe."""
+"""Some sources say 150. The smaller value is safe."""
 TITLE = 24
-"""The title of a modal."""
+"""This also applies to the labels of a modal's submit and close buttons."""
 INPUT = 3000
 INPUT_LABEL = 2000
 PRIVATE_METADATA = 3000
 PLACEHOLDER = 150
-"""The text in a menu before something is picked."""
-TABLE_ROWS, TABLE_COLUMNS, TABLE = 100, 20, 10_000
-"""Rows of a table with its head, columns, and characters. A message has one table."""
-CHARTS, SERIES, CATEGORIES, CHART_LABEL, CHART_TITLE = 2, 12, 20, 20, 50
-"""Charts in a message; answers and rows in a chart; characters of their names, and of its title."""
+"""The text that a menu shows before an option is selected."""
+TABLE_ROWS = 100
+"""Rows in a table, including the header row. A message can have one table."""
+TABLE_COLUMNS = 20
+TABLE = 10_000
+CHARTS = 2
+"""Charts in one message."""
+SERIES = 12
+CATEGORIES = 20
+CHART_LABEL = 20
+CHART_TITLE = 50

@@ -1,21 +1,20 @@
-"""The manifest of our Slack app. docs/guides/slack.md explains each scope."""
+"""The Slack app manifest. docs/guides/slack.md explains each scope."""
 
 from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any
-
 from adapters.slack.http_mode import EVENTS
-from adapters.slack.member_events import EVENTS as OF_PLACE
-from adapters.slack.member_events import MEMBERS, USER_GROUPS
+from adapters.slack.member_events import MEMBERS
+from adapters.slack.member_events import USER_GROUPS
 from bot.engine.platform import SettingsError
 from bot.framework.commands import Shortcut
 from bot.framework.signature import CommandSignature
 from bot.parse.command_finder import ROOT
 from bot.rendering.truncation import truncate
 from bot.settings import Settings
+from adapters.slack.member_events import WORKSPACE_EVENTS
 
 SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
 OPTIONAL = {
@@ -24,11 +23,14 @@ OPTIONAL = {
     "usergroups:write": "no user group moves with the turns of a rotation",
     "pins:write": "the group's card is not pinned to its channel",
 }
-"""What a workspace can leave out, and what is missing then."""
-BOT_EVENTS = ("app_home_opened", "app_mention", *OF_PLACE, *MEMBERS, *USER_GROUPS)
+"""The scopes that a workspace may withhold, each with the consequence of doing so."""
+BOT_EVENTS = ("app_home_opened", "app_mention", *WORKSPACE_EVENTS, *MEMBERS, *USER_GROUPS)
 REVOKED = ("app_uninstalled", "tokens_revoked")
-"""Events about the installation. They are needed if there can be several."""
-_NAME, _ABOUT, _SHORTCUT, _SHORTCUT_ABOUT = 35, 140, 24, 150
+"""Events that end an installation. They are subscribed to only if OAuth is configured."""
+_NAME = 35
+_ABOUT = 140
+_SHORTCUT = 24
+_SHORTCUT_ABOUT = 150
 _MOST_SHORTCUTS = 10
 _NO_ADDRESS = (
     "Slack has to be told your public address. Set CONVENOR_WEB_URL, such as https://convenor.example.org, and print "
@@ -37,25 +39,33 @@ _NO_ADDRESS = (
 
 
 class Mode(StrEnum):
+    """The way in which Slack delivers requests: Socket Mode or HTTP."""
+
     SOCKET = "socket"
     HTTP = "http"
 
 
 def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mode | None) -> str:
-    """As JSON, to be pasted whole. Raises SettingsError."""
+    """Return the app manifest as JSON, ready to be pasted into Slack.
+
+    If `mode` is None, it is inferred from the configured credentials.
+
+    Raises:
+        SettingsError: HTTP mode or OAuth is used, but no public URL is configured.
+    """
     if mode is None:
         http = settings.slack_app_token is None and settings.slack_signing_secret is not None
         mode = Mode.HTTP if http else Mode.SOCKET
-    several, url = settings.slack_client_id is not None, settings.web_url
-    if url is None and (several or mode is Mode.HTTP):
+    uses_oauth, url = settings.slack_client_id is not None, settings.web_url
+    if url is None and (uses_oauth or mode is Mode.HTTP):
         raise SettingsError(_NO_ADDRESS)
     address = f"{url}{EVENTS}" if mode is Mode.HTTP else None
-    reached = {"request_url": address} if address else {}
+    request_url = {"request_url": address} if address else {}
     optional = [*OPTIONAL]
     oauth: dict[str, Any] = {"scopes": {"bot": [*SCOPES, *optional], "bot_optional": optional}}
-    if several:
+    if uses_oauth:
         oauth["redirect_urls"] = [f"{url}/slack/oauth_redirect"]
-    made = {
+    document = {
         "_metadata": {"major_version": 2, "minor_version": 0},
         "display_information": {
             "name": truncate("Convenor", _NAME),
@@ -82,24 +92,24 @@ def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mo
         "oauth_config": oauth,
         "settings": {
             "event_subscriptions": {
-                **reached,
-                "bot_events": sorted((*BOT_EVENTS, *(REVOKED if several else ()))),
+                **request_url,
+                "bot_events": sorted((*BOT_EVENTS, *(REVOKED if uses_oauth else ()))),
             },
-            "interactivity": {"is_enabled": True, **reached},
+            "interactivity": {"is_enabled": True, **request_url},
             "org_deploy_enabled": True,
             "socket_mode_enabled": mode is Mode.SOCKET,
             "token_rotation_enabled": False,
         },
     }
-    return json.dumps(made, indent=2, ensure_ascii=False)
+    return json.dumps(document, indent=2, ensure_ascii=False)
 
 
 def shortcuts(specs: Mapping[str, CommandSignature]) -> dict[str, Shortcut]:
-    """By the paths of their commands."""
+    """Return the shortcuts that commands declare, by command path, up to Slack's limit of ten."""
     by_path = {
-        spec.command.path: shortcut
-        for spec in specs.values()
-        if (shortcut := spec.command.find_entry_point(Shortcut))
+        signature.command.path: shortcut
+        for signature in specs.values()
+        if (shortcut := signature.command.find_entry_point(Shortcut))
     }
     return dict(list(by_path.items())[:_MOST_SHORTCUTS])
 

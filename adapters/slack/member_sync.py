@@ -1,5 +1,8 @@
-"""Asks Slack what events may have told while we were away: who is in a private channel and in a user group, who was
-deactivated, and which language and time zone people have."""
+"""Polling Slack for changes whose events may have been missed during downtime.
+
+This covers the members of private channels and user groups, deactivated accounts, and users' locales and
+time zones.
+"""
 
 from __future__ import annotations
 
@@ -18,14 +21,13 @@ from bot.models.member_sync import MemberStatus, SyncRequest
 from bot.ports import UnavailableError
 
 PRIVATE_CHANNELS: Final = "groups:read"
-"""The scope with which we see who is in them."""
+"""The scope that is needed to list the members of private channels."""
 _PAGE: Final = 999
 _ORGANISATION: Final = "E"
-"""Their ids begin so."""
 
 
 class SlackMemberSource:
-    """`bot.jobs.member_sync.MemberSource` for Slack."""
+    """The Slack implementation of `bot.jobs.member_sync.MemberSource`."""
 
     platform = PLATFORM
     tells_roles = True
@@ -35,69 +37,82 @@ class SlackMemberSource:
         self._names = names
 
     async def roles(self, look: SyncRequest) -> Mapping[str, int | None]:
-        answer = await self._call(look, lambda web: web.usergroups_list, await self._workspace(look))
-        enabled = {str(each["id"]) for each in answer["usergroups"]}
-        return {mark: 0 if mark in enabled else None for mark in look.marks}
+        """Map each requested user group to 0 if it exists, or to None if it is deleted or disabled."""
+        response = await self._call(look, lambda web: web.usergroups_list, await self._workspace(look))
+        enabled = {str(user_group["id"]) for user_group in response["usergroups"]}
+        return {group_id: 0 if group_id in enabled else None for group_id in look.marks}
 
     async def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
-        """Tells all that it can before it raises UnavailableError for the rest."""
-        team, workspace, fault = look.where.space, await self._workspace(look), None
-        holders = {
-            mark: set(
-                (await self._call(look, lambda web: web.usergroups_users_list, workspace, usergroup=mark))[
-                    "users"
-                ]
+        """Yield the current status of the requested accounts and of the user groups' members.
+
+        Raises:
+            UnavailableError: A lookup failed. If it was of a profile or the channel, all other statuses are
+                yielded first.
+        """
+        team, workspace, failure = look.where.space, await self._workspace(look), None
+        group_members: dict[str, set[str]] = {}
+        for group_id in look.marks:
+            response = await self._call(
+                look, lambda web: web.usergroups_users_list, workspace, usergroup=group_id
             )
-            for mark in look.marks
+            group_members[group_id] = set(response["users"])
+        accounts = {
+            user: AccountRef(PLATFORM, team, user) for users in group_members.values() for user in users
         }
-        accounts = {user: AccountRef(PLATFORM, team, user) for users in holders.values() for user in users}
         accounts |= {account.user: account for account in look.accounts}
-        # People of other workspaces can be in a shared channel. Only their own workspace knows more of them.
-        own = sorted(user for user, account in accounts.items() if account.space == team)
-        profiles = await self._names.many(team, own, workspace, fresh=True)
-        # Everybody can read in a public channel, also in one that was private until now.
-        inside, is_public = None, False
+        # A shared channel can have external users, whose profiles only their own workspace provides.
+        local_users = sorted(user for user, account in accounts.items() if account.space == team)
+        profiles = await self._names.many(team, local_users, workspace, fresh=True)
+        # Anyone can read a public channel, including one that used to be private.
+        channel_members, is_public = None, False
         try:
             is_public = not (await self._channel(look)).get("is_private")
-            inside = None if is_public else await self._members(look)
-        except UnavailableError as unknown:
-            fault = unknown
+            channel_members = None if is_public else await self._members(look)
+        except UnavailableError as error:
+            failure = error
         for user, account in accounts.items():
             profile = profiles.get(user, Profile())
             if profile.known and not profile.bot:
-                has = frozenset(mark for mark, users in holders.items() if user in users)
-                sighting = MemberStatus(account, not profile.deactivated, has, frozenset(holders) - has)
-                is_here = is_public and not profile.deactivated
-                yield look.where if is_here else ChannelRef(PLATFORM, team, ""), profile.facts(sighting)
+                user_groups = frozenset(
+                    group_id for group_id, users in group_members.items() if user in users
+                )
+                status = MemberStatus(
+                    account, not profile.deactivated, user_groups, frozenset(group_members) - user_groups
+                )
+                can_read = is_public and not profile.deactivated
+                yield look.where if can_read else ChannelRef(PLATFORM, team, ""), profile.facts(status)
             elif user in profiles and not profile.known:
-                fault = UnavailableError("Slack did not tell of everybody")
-            if inside is not None and not profile.deactivated:
-                yield look.where, PlatformInfo(sighting=MemberStatus(account, user in inside))
-        if fault is not None:
-            raise fault
+                failure = UnavailableError("Slack did not tell of everybody")
+            if channel_members is not None and not profile.deactivated:
+                yield look.where, PlatformInfo(sighting=MemberStatus(account, user in channel_members))
+        if failure is not None:
+            raise failure
 
     async def _members(self, look: SyncRequest) -> set[str]:
         members, cursor = set[str](), ""
         while True:
-            asked: dict[str, Any] = {"channel": look.where.channel, "limit": _PAGE, "cursor": cursor}
-            page = await self._call(look, lambda web: web.conversations_members, **asked)
+            kwargs: dict[str, Any] = {"channel": look.where.channel, "limit": _PAGE, "cursor": cursor}
+            page = await self._call(look, lambda web: web.conversations_members, **kwargs)
             members.update(page["members"])
             cursor = (page.get("response_metadata") or {}).get("next_cursor") or ""
             if not cursor:
                 return members
 
     async def _channel(self, look: SyncRequest) -> Mapping[str, Any]:
-        """Empty for a public channel that we may not ask about."""
+        """Return the conversation object, or an empty mapping for a public channel without `channels:read`."""
         try:
-            answer = await self._call(look, lambda web: web.conversations_info, channel=look.where.channel)
-        except UnavailableError as refused:
-            if str(refused) == "missing_scope" and await self._names.may(look.where.space, PRIVATE_CHANNELS):
+            response = await self._call(look, lambda web: web.conversations_info, channel=look.where.channel)
+        except UnavailableError as error:
+            if str(error) == "missing_scope" and await self._names.may(look.where.space, PRIVATE_CHANNELS):
                 return {}
             raise
-        return dict(answer["channel"])
+        return dict(response["channel"])
 
     async def _workspace(self, look: SyncRequest) -> str:
-        """Where an organisation installed us, lists of people and user groups are those of one workspace."""
+        """Return the channel's workspace id under an org-wide installation, and otherwise "".
+
+        An organisation lists its users and user groups per workspace.
+        """
         if not look.where.space.startswith(_ORGANISATION):
             return ""
         return str((await self._channel(look)).get("context_team_id") or "")
@@ -108,5 +123,5 @@ class SlackMemberSource:
         try:
             client = await self._workspaces.client(look.where.space, retry=True, workspace=workspace)
             return await patiently(method(client), **given)
-        except (NotInstalledError, *API_ERRORS) as fault:
-            raise UnavailableError(get_error_code(fault) or type(fault).__name__) from fault
+        except (NotInstalledError, *API_ERRORS) as error:
+            raise UnavailableError(get_error_code(error) or type(error).__name__) from error

@@ -1,6 +1,6 @@
-"""Our forms as Slack's modals, and what people filled in.
+"""Rendering forms as Slack modals, and parsing their submitted values.
 
-A modal carries all that we need to know (`Origin`), so a restart loses nothing.
+A modal carries its context in `private_metadata` (see `ModalOrigin`), so it survives a restart.
 """
 
 from __future__ import annotations
@@ -27,9 +27,9 @@ from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate
 
 FORM = "form"
-"""The callback id of a modal with fields."""
+"""The callback id of a modal that shows a form."""
 SAID = "said"
-"""The callback id of a modal without fields."""
+"""The callback id of a modal that shows a reply."""
 VALUE = "value"
 
 _PLAIN = PlainSlack()
@@ -39,55 +39,67 @@ _WORKING = Text("Working on it. You can close this window: the answer comes to y
 
 @frozen
 class Origin:
-    """Where a modal was opened, and where its answer goes. `home`: on the bot's own page."""
+    """The context in which a modal was opened, which determines where its reply goes.
+
+    The field names are the JSON keys in the modal's `private_metadata`.
+    """
 
     channel: str
     response_url: str = ""
     draft: str = ""
     path: str = ""
     home: bool = False
+    """Whether the modal was opened from the Home tab."""
     name: str = ""
-    """What Slack calls the channel."""
+    """The channel's name in Slack."""
 
     def packed(self) -> str:
-        kept = {name: value for name, value in asdict(self).items() if value}
-        text = json.dumps(kept, separators=(",", ":"))
+        """Serialise the origin as JSON, dropping the response URL if the result would be too long."""
+        values = {name: value for name, value in asdict(self).items() if value}
+        text = json.dumps(values, separators=(",", ":"))
         if len(text) > limits.PRIVATE_METADATA:
-            text = json.dumps({**kept, "response_url": ""}, separators=(",", ":"))
+            text = json.dumps({**values, "response_url": ""}, separators=(",", ":"))
         return text
 
     @classmethod
     def unpacked(cls, text: str) -> Self:
-        """Raises ValueError for what `packed` did not write."""
+        """Parse a modal's `private_metadata`.
+
+        Raises:
+            ValueError: The text was not produced by `to_metadata`.
+        """
         try:
             return cls(**json.loads(text))
-        except (TypeError, ValueError) as unread:
-            raise ValueError("not an origin of ours") from unread
+        except (TypeError, ValueError) as error:
+            raise ValueError("not an origin written by Convenor") from error
 
 
 def form_view(form: Form, origin: Origin, *, plainly: bool = False) -> Json:
-    """The modal of a form. `plainly`: people are typed, not picked."""
-    reader = form.reader
+    """Render a form as a modal view.
+
+    With `users_as_text`, pre-filled user selects are replaced by text inputs.
+    """
+    locale = form.reader
     names = {param for field in form.fields for param in list_field_params(field.name)}
     blocks: list[Json] = []
     if form.question is not None:
-        question = words_in(form.question, reader)
+        question = words_in(form.question, locale)
         blocks += sections(question if set("*`") & set(question) else f"*{question}*")
-    for fault in form.faults:
-        if fault.field not in names:
-            blocks += sections(words_in(fault.text, reader))
+    for error in form.faults:
+        if error.field not in names:
+            blocks += sections(words_in(error.text, locale))
     for field in form.fields:
         if field.input is FieldType.ROLES and not field.choices:
-            continue  # The workspace has no user groups, or does not tell.
+            continue  # The workspace has no user groups, or they could not be listed.
         blocks += _input(
-            replace(field, input=FieldType.TEXT) if plainly and field.accounts else field, reader
+            replace(field, input=FieldType.TEXT) if plainly and field.accounts else field, locale
         )
     return {
         "type": "modal",
         "callback_id": FORM,
-        "title": plain_text(form.title, reader, limits.TITLE),
-        "submit": plain_text(form.submit, reader, limits.TITLE),
-        "close": plain_text(Text("Cancel"), reader, limits.TITLE),
+        "title": plain_text(form.title, locale, limits.TITLE),
+        "submit": plain_text(form.submit, locale, limits.TITLE),
+        "close": plain_text(Text("Cancel"), locale, limits.TITLE),
         "private_metadata": origin.packed(),
         "blocks": blocks,
     }
@@ -96,25 +108,26 @@ def form_view(form: Form, origin: Origin, *, plainly: bool = False) -> Json:
 def answer_view(
     blocks: Sequence[Block], reader: UserLocale, origin: Origin, title: LazyText | None = None
 ) -> Json:
-    """A modal that shows an answer. Texts for copying are in a field: one tap selects them."""
-    fields = [block for block in blocks if isinstance(block, Quote) and block.copied]
-    copied = [text for block in fields if len(text := to_copy(block, reader)) <= limits.INPUT]
-    shown = blocks if len(copied) < len(fields) else [block for block in blocks if block not in fields]
+    """Render a reply as a modal view.
+
+    Text that is meant to be copied goes in an input, where one tap selects it.
+    """
+    quotes = [block for block in blocks if isinstance(block, Quote) and block.copied]
+    copy_texts = [text for block in quotes if len(text := to_copy(block, reader)) <= limits.INPUT]
+    body = blocks if len(copy_texts) < len(quotes) else [block for block in blocks if block not in quotes]
     view: Json = {
         "type": "modal",
         "callback_id": SAID,
         "title": plain_text(title or Text("Convenor"), reader, limits.TITLE),
         "close": plain_text(Text("Close"), reader, limits.TITLE),
         "private_metadata": origin.packed(),
-        "blocks": render(shown, reader, tables=0).blocks,
+        "blocks": render(body, reader, tables=0).blocks,
     }
-    if shown is blocks or not copied:
+    if body is blocks or not copy_texts:
         return view
-    view["blocks"] += [_copied(text, number, reader) for number, text in enumerate(copied)]
-    return {
-        **view,
-        "submit": plain_text(Text("Done"), reader, limits.TITLE),
-    }  # Slack asks for one beside a field.
+    view["blocks"] += [_copied(text, number, reader) for number, text in enumerate(copy_texts)]
+    # Slack requires a submit button in a modal that has an input block.
+    return {**view, "submit": plain_text(Text("Done"), reader, limits.TITLE)}
 
 
 def _copied(text: str, number: int, reader: UserLocale) -> Json:
@@ -124,6 +137,7 @@ def _copied(text: str, number: int, reader: UserLocale) -> Json:
 
 
 def working_view(reader: UserLocale, origin: Origin) -> Json:
+    """Render the "Working on it" view that is shown while a slow submission is processed."""
     view = answer_view((), reader, origin)
     return {**view, "blocks": [section(words_in(_WORKING, reader))]}
 
@@ -133,12 +147,12 @@ def working_view(reader: UserLocale, origin: Origin) -> Json:
 
 def _input(field: FormField, reader: UserLocale) -> list[Json]:
     if limits.INPUT < len(field.value) <= field.most and field.fault is None:
-        # It is too long for Slack's field. The draft keeps it.
-        kept = Text(
+        # The value is too long for a Slack input, so it stays in the draft.
+        notice = Text(
             "{name}: what you typed is kept, {count} characters.", name=field.label, count=len(field.value)
         )
-        return list(sections(words_in(kept, reader)))
-    made = {
+        return list(sections(words_in(notice, reader)))
+    block = {
         "type": "input",
         "block_id": field.name,
         "label": plain_text(field.label, reader, limits.INPUT_LABEL),
@@ -146,31 +160,31 @@ def _input(field: FormField, reader: UserLocale) -> list[Json]:
         "element": {**_element(field, reader), "action_id": VALUE},
     }
     if field.hint is not None:
-        made["hint"] = plain_text(field.hint, reader, limits.INPUT_LABEL)
+        block["hint"] = plain_text(field.hint, reader, limits.INPUT_LABEL)
     if field.fault is None:
-        return [made]
-    fault = truncate(words_in(field.fault, reader), limits.INPUT_LABEL)
-    return [made, {"type": "context", "elements": [mrkdwn(fault)]}]
+        return [block]
+    error = truncate(words_in(field.fault, reader), limits.INPUT_LABEL)
+    return [block, {"type": "context", "elements": [mrkdwn(error)]}]
 
 
 def _element(field: FormField, reader: UserLocale) -> Json:
     labels = disambiguate_labels([choice.label for choice in field.choices], partial(_label, reader=reader))
     options = [_option(choice, label, reader) for choice, label in zip(field.choices, labels, strict=True)]
-    chosen = [option for option in options if option["value"] == field.value]
-    picked = chosen or [option for option in options if option["value"] in split_list(field.value)]
+    selected = [option for option in options if option["value"] == field.value]
+    all_selected = selected or [option for option in options if option["value"] in split_list(field.value)]
     users = [account.user for account in field.accounts if account.platform == PLATFORM]
     match field.input:
         case FieldType.MENU:
-            return {"type": "static_select", "options": options, **_initial("option", *chosen)}
+            return {"type": "static_select", "options": options, **_initial("option", *selected)}
         case FieldType.RADIO:
-            return {"type": "radio_buttons", "options": options, **_initial("option", *chosen)}
+            return {"type": "radio_buttons", "options": options, **_initial("option", *selected)}
         case FieldType.SEVERAL | FieldType.ROLES:
-            return {"type": "multi_static_select", "options": options, **_initial("options", picked)}
+            return {"type": "multi_static_select", "options": options, **_initial("options", all_selected)}
         case FieldType.TICKS:
-            return {"type": "checkboxes", "options": options, **_initial("options", picked)}
+            return {"type": "checkboxes", "options": options, **_initial("options", all_selected)}
         case FieldType.DATE:
-            at = int(field.at.timestamp()) if field.at else 0
-            return {"type": "datetimepicker", **_initial("date_time", at)}
+            timestamp = int(field.at.timestamp()) if field.at else 0
+            return {"type": "datetimepicker", **_initial("date_time", timestamp)}
         case FieldType.DAY:
             day = f"{field.at.astimezone(get_timezone(reader.zone)):%Y-%m-%d}" if field.at else ""
             return {"type": "datepicker", **_initial("date", day)}
@@ -185,17 +199,17 @@ def _element(field: FormField, reader: UserLocale) -> Json:
         case FieldType.PEOPLE if users or not field.value:
             return {"type": "multi_users_select", **_initial("users", users)}
         case _:
-            most = min(field.most, limits.INPUT)
+            max_length = min(field.most, limits.INPUT)
             return {
                 "type": "plain_text_input",
                 "multiline": field.input is FieldType.LONG,
-                "max_length": most,
-                **_initial("value", truncate(field.value, most)),
+                "max_length": max_length,
+                **_initial("value", truncate(field.value, max_length)),
             }
 
 
 def _initial(what: str, value: object = None) -> Json:
-    """The first value of a field. Slack refuses empty ones."""
+    """Return an element's `initial_*` property, or nothing for an empty value, which Slack rejects."""
     return {f"initial_{what}": value} if value else {}
 
 
@@ -204,17 +218,17 @@ def _label(words: LazyText, reader: UserLocale) -> str:
 
 
 def _option(choice: Suggestion, label: str, reader: UserLocale) -> Json:
-    made = {"text": {"type": "plain_text", "text": label, "emoji": False}, "value": choice.value}
+    option = {"text": {"type": "plain_text", "text": label, "emoji": False}, "value": choice.value}
     if choice.about is not None:
-        made["description"] = plain_text(choice.about, reader, limits.LABEL)
-    return made
+        option["description"] = plain_text(choice.about, reader, limits.LABEL)
+    return option
 
 
-# What comes back
+# Submissions
 
 
 def values_of(state: Mapping[str, Any]) -> dict[str, str]:
-    """The value of each field, as people would type it."""
+    """Return the submitted value of each input by field name, as text in command syntax."""
     return {
         name: _value(elements[VALUE])
         for name, elements in state.items()
@@ -228,8 +242,8 @@ def _value(element: Mapping[str, Any]) -> str:
             return normalize_text(value)
         case {"selected_options": [*options]}:
             return join_list(normalize_text(option["value"]) for option in options)
-        case {"selected_date_time": int(at)}:
-            return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M} UTC"
+        case {"selected_date_time": int(timestamp)}:
+            return f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%d %H:%M} UTC"
         case {"selected_date": str(day)}:
             return day
         case {"selected_conversation": str(channel)}:
@@ -243,25 +257,28 @@ def _value(element: Mapping[str, Any]) -> str:
 
 
 def errors(faults: Sequence[FieldError], names: Sequence[str], reader: UserLocale) -> dict[str, str]:
-    """The texts to show under fields. Those that belong to no field go under the last one."""
+    """Return the error message for each input, by block id.
+
+    Errors that match none of the inputs in `names` are shown below the last one.
+    """
     by_name: dict[str, list[str]] = {}
-    for fault in faults:
-        own = next((name for name in names if fault.field in (name, *list_field_params(name))), None)
-        words: LazyText = fault.text
-        if fault.field and own is None:
-            words = Text("{name} {fault}", name=Code(f"{fault.field}:"), fault=fault.text)
-        by_name.setdefault(own or names[-1], []).append(format_text(words, reader, _PLAIN))
+    for error in faults:
+        input_name = next((name for name in names if error.field in (name, *list_field_params(name))), None)
+        text: LazyText = error.text
+        if error.field and input_name is None:
+            text = Text("{name} {fault}", name=Code(f"{error.field}:"), fault=error.text)
+        by_name.setdefault(input_name or names[-1], []).append(format_text(text, reader, _PLAIN))
     return {name: truncate(" ".join(texts), limits.INPUT_LABEL) for name, texts in by_name.items()}
 
 
 def asks_more(faults: Sequence[FieldError], names: Sequence[str]) -> bool:
-    """Whether a fault offers answers, and has no field. Then we show buttons."""
-    named = {part for name in names for part in (name, *list_field_params(name))}
-    return any(fault.answers and fault.field not in named for fault in faults)
+    """Return whether an error offers choices but has no input, so that it must be shown with buttons."""
+    params = {part for name in names for part in (name, *list_field_params(name))}
+    return any(error.answers and error.field not in params for error in faults)
 
 
 def missing(form: Form, given: Mapping[str, str]) -> tuple[FieldError, ...]:
-    """The required fields that are empty."""
+    """Return an error for each required field that was left blank."""
     return tuple(
         FieldError(field.name, field.fault or _NEEDED)
         for field in form.fields

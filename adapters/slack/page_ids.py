@@ -1,4 +1,4 @@
-"""Where the pages of a message are in Slack."""
+"""The stored message id of a post that may span several Slack messages."""
 
 from __future__ import annotations
 
@@ -11,8 +11,11 @@ _IN_THREAD, _IN = "+", ":"
 
 @frozen
 class PageIds:
-    """`1.5` is one message. `1.5+1.6+1.7` has two more pages in its thread. `1.5+` stays one message for ever
-    (`single`). A private message begins with its conversation, the `place`: `D1:1.5`."""
+    """The timestamps of the Slack messages that make up one post.
+
+    In string form, `1.5` is one message, and `1.5+1.6+1.7` has two more pages in its thread. `1.5+` must
+    never get more pages (`is_single`). A direct message is prefixed with its conversation id: `D1:1.5`.
+    """
 
     place: str
     first: str
@@ -25,6 +28,7 @@ class PageIds:
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        place, _, pages = text.rpartition(_IN)
+        """Parse the string form of a post's message ids."""
+        conversation, _, pages = text.rpartition(_IN)
         first, *rest = pages.split(_IN_THREAD)
-        return cls(place, first, tuple(filter(None, rest)), rest == [""])
+        return cls(conversation, first, tuple(filter(None, rest)), rest == [""])

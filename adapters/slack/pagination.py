@@ -1,4 +1,4 @@
-"""Splits long posts and long answers into pages."""
+"""Splitting long posts and replies into pages that fit Slack's limits."""
 
 from __future__ import annotations
 
@@ -27,44 +27,52 @@ from bot.models.interactions import MessageContent, UserLocale
 
 
 def posted(view: MessageContent, most: int, charts: int = limits.CHARTS) -> list[Rendered]:
-    """A post in pages. If there are several, the first one says so, and has the buttons."""
-    made = join_sections(parts_of(view.blocks, view.reader, charts=charts))
-    if most > 1 and not fits_in_message(made):
-        pages = _paged(made, view)
+    """Render a post as at most `max_pages` messages, truncating the last one if necessary.
+
+    If there are several, the first one says so and carries the buttons.
+    """
+    slack_blocks = join_sections(parts_of(view.blocks, view.reader, charts=charts))
+    if most > 1 and not fits_in_message(slack_blocks):
+        pages = _paged(slack_blocks, view)
         if len(pages) > most:
             rest = [block for page in pages[most - 1 :] for block in page]
             pages = [*pages[: most - 1], cut_to_fit(rest, view.reader)]
     else:
-        pages = [cut_to_fit(made, view.reader)]
+        pages = [cut_to_fit(slack_blocks, view.reader)]
     texts = [notice(view), *map(_plainly, pages[1:])]
     return [Rendered(page, text) for page, text in zip(pages, texts, strict=True)]
 
 
 def ringing(page: Rendered, user_groups: Iterable[str]) -> Rendered:
-    """Notifies who is in these user groups. Slack looks for mentions in the blocks. The first edit takes them away."""
-    mentions = " ".join(f"<!subteam^{each}>" for each in user_groups)
+    """Return the page with mentions that notify the given user groups.
+
+    Slack looks for mentions in the blocks, so they are added there too. The first edit removes them.
+    """
+    mentions = " ".join(f"<!subteam^{group_id}>" for group_id in user_groups)
     line: Json = {"type": "context", "elements": [{"type": "mrkdwn", "text": mentions}]}
     return replace(page, blocks=[*page.blocks[: limits.BLOCKS - 1], line], text=f"{mentions} {page.text}")
 
 
 def one_page(blocks: Sequence[Block], reader: UserLocale, draft: str, page: int) -> tuple[Block, ...]:
-    """One page of a long answer, counted from 1, with buttons to the others. If there are fewer pages now, it
-    is the last one."""
+    """Return one page of a long reply, with buttons that lead to the other pages.
+
+    Pages are numbered from 1. A number beyond the end returns the last page.
+    """
     pages: list[list[Block]] = [[]]
-    room = blocks_left = 0
+    chars_left = blocks_left = 0
     for piece in (piece for block in blocks for piece in _divided(block)):
         parts = parts_of((piece,), reader)
         length = sum(map(length_of, parts))
-        if pages[-1] and (length > room or len(parts) > blocks_left):
+        if pages[-1] and (length > chars_left or len(parts) > blocks_left):
             pages.append([])
         if not pages[-1]:
-            # Line ends are added when the parts are joined. They need room, too.
-            room, blocks_left = limits.ALL_TEXT - limits.BLOCKS, limits.BLOCKS - 1
+            # Reserve space for the newlines that are added when the parts are joined.
+            chars_left, blocks_left = limits.ALL_TEXT - limits.BLOCKS, limits.BLOCKS - 1
         pages[-1].append(piece)
-        room, blocks_left = room - length, blocks_left - len(parts)
+        chars_left, blocks_left = chars_left - length, blocks_left - len(parts)
     page = min(page, len(pages))
-    turned = page_buttons(draft, page, len(pages))
-    return (*_rejoined(pages[page - 1]), *((ButtonRow(turned),) if turned else ()))
+    buttons = page_buttons(draft, page, len(pages))
+    return (*_rejoined(pages[page - 1]), *((ButtonRow(buttons),) if buttons else ()))
 
 
 def _divided(block: Block) -> Iterator[Block]:
@@ -80,42 +88,44 @@ def _divided(block: Block) -> Iterator[Block]:
 
 
 def _rejoined(pieces: Iterable[Block]) -> Iterator[Block]:
-    before: Block | None = None
+    previous: Block | None = None
     for piece in pieces:
-        match before, piece:
+        match previous, piece:
             case FieldList(), FieldList():
-                before = FieldList(before.rows + piece.rows)
-            case Breakdown(), Breakdown() if before.parts == piece.parts:
-                before = Breakdown(before.parts, before.rows + piece.rows)
-            case Table(), Table() if before.head == piece.head:
-                before = Table(before.head, before.rows + piece.rows)
+                previous = FieldList(previous.rows + piece.rows)
+            case Breakdown(), Breakdown() if previous.parts == piece.parts:
+                previous = Breakdown(previous.parts, previous.rows + piece.rows)
+            case Table(), Table() if previous.head == piece.head:
+                previous = Table(previous.head, previous.rows + piece.rows)
             case _:
-                if before is not None:
-                    yield before
-                before = piece
-    if before is not None:
-        yield before
+                if previous is not None:
+                    yield previous
+                previous = piece
+    if previous is not None:
+        yield previous
 
 
 def _paged(made: Sequence[Json], view: MessageContent) -> list[list[Json]]:
-    last = next((place for place in range(len(made), 0, -1) if made[place - 1]["type"] != "actions"), 0)
-    below = [
+    content_end = next(
+        (index for index in range(len(made), 0, -1) if made[index - 1]["type"] != "actions"), 0
+    )
+    button_rows = [
         block
-        for place, block in enumerate(made)
-        if block["type"] == "actions" and (view.card or place >= last)
+        for index, block in enumerate(made)
+        if block["type"] == "actions" and (view.card or index >= content_end)
     ][: limits.BLOCKS // 2]
-    foot = [section(words_in(FOLLOWS, view.reader)), *below]
+    footer = [section(words_in(FOLLOWS, view.reader)), *button_rows]
     pages: list[list[Json]] = [[]]
-    room, blocks = limits.ALL_TEXT - length_of(foot[0]), limits.BLOCKS - len(foot)
+    chars_left, blocks_left = limits.ALL_TEXT - length_of(footer[0]), limits.BLOCKS - len(footer)
     for block in made:
-        if any(block is each for each in below):
+        if any(block is row for row in button_rows):
             continue
-        if length_of(block) > room or not blocks:
+        if length_of(block) > chars_left or not blocks_left:
             pages.append([])
-            room, blocks = limits.ALL_TEXT, limits.BLOCKS
+            chars_left, blocks_left = limits.ALL_TEXT, limits.BLOCKS
         pages[-1].append(block)
-        room, blocks = room - length_of(block), blocks - 1
-    pages[0] += foot
+        chars_left, blocks_left = chars_left - length_of(block), blocks_left - 1
+    pages[0] += footer
     return pages
 
 

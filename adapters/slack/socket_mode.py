@@ -1,6 +1,6 @@
-"""Socket Mode: we connect to Slack, so it works behind a firewall.
+"""Socket Mode: receiving requests over an outgoing WebSocket, which works behind a firewall.
 
-The library reconnects by itself. If it does not, we open a new connection.
+The Slack SDK reconnects automatically. A watchdog replaces the connection if the SDK fails to do so.
 """
 
 from __future__ import annotations
@@ -28,19 +28,19 @@ from bot.ports import UnavailableError
 log = logging.getLogger(__name__)
 
 PING = 5.0
-"""Seconds between two checks of the connection."""
+"""The interval between connection checks."""
 DEAF = 6
-"""After so many failed checks in a row we connect anew."""
+"""The number of consecutive failed checks after which the connection is replaced."""
 BRIEF = 10.0
-"""Seconds. After the second connection in a row that was shorter, we wait before the next one."""
+"""Backoff starts after two consecutive connections that lasted less than this."""
 LONGEST = 20.0
 AT_START = 30.0
 _DENIED_PAUSE = 60.0
-"""Seconds until we try a refused token again."""
+"""The delay before a rejected token is tried again."""
 
 
 class _Link(SocketModeClient):
-    """Waits before it connects again, if Slack refuses or ends connections at once."""
+    """A Socket Mode client that backs off when Slack rejects or immediately closes its connections."""
 
     _opened_at = 0.0
     _in_a_row = 0
@@ -55,15 +55,15 @@ class _Link(SocketModeClient):
             url = await super().issue_new_wss_url()
             self._opened_at = time.monotonic()
             return url
-        except SlackApiError as fault:
-            if (code := get_error_code(fault)) in DENIED:
+        except SlackApiError as error:
+            if (code := get_error_code(error)) in DENIED:
                 log.warning("Slack refuses SLACK_APP_TOKEN (%s)", code, extra={"action": "token_refused"})
                 await asyncio.sleep(_DENIED_PAUSE)
             raise
 
 
 class Socket:
-    """`token` is the app-level token. `pause`: seconds between two checks."""
+    """A supervised Socket Mode connection that dispatches requests to a Bolt app."""
 
     def __init__(self, app: AsyncApp, client: AsyncWebClient, token: str, pause: float = PING) -> None:
         self._pause = pause
@@ -72,38 +72,47 @@ class Socket:
         self._token = token
         self._link: _Link | None = None
         self._taken: object = None
-        """The session on which Slack said hello. Before that it sends nothing."""
+        """The session that received Slack's `hello`. Slack sends no requests before that."""
         self._hello = asyncio.Event()
 
     async def connected(self) -> bool:
-        link = self._link
-        return link is not None and self._taken is link.current_session and await link.is_connected()
+        """Return whether the WebSocket is open and has received Slack's `hello`."""
+        connection = self._link
+        return (
+            connection is not None
+            and self._taken is connection.current_session
+            and await connection.is_connected()
+        )
 
     async def trouble(self) -> str:
-        """Why we are not ready. Empty if we are."""
+        """Return the reason why the connection is not ready, or "" if it is ready."""
         return "" if await self.connected() else "not connected"
 
     async def open(self) -> None:
-        """Raises UnavailableError."""
+        """Connect and wait for Slack's `hello`.
+
+        Raises:
+            UnavailableError: No connection was established within the timeout.
+        """
         try:
             async with asyncio.timeout(AT_START):
                 await self._connect()
-        except TimeoutError as late:
+        except TimeoutError as error:
             await self.close()
             raise UnavailableError(
                 "Slack opened no connection for Socket Mode. Check that Socket Mode is on in the settings of"
                 " your app, and that this machine may open WebSocket connections."
-            ) from late
+            ) from error
 
     async def watch(self) -> None:
-        """Until it is cancelled."""
-        misses = 0
+        """Check the connection until cancelled, and replace it after repeated failures."""
+        failed_checks = 0
         while True:
             await asyncio.sleep(self._pause)
-            misses = 0 if await self.connected() else misses + 1
-            if misses >= DEAF:
+            failed_checks = 0 if await self.connected() else failed_checks + 1
+            if failed_checks >= DEAF:
                 log.warning("Socket Mode is deaf; connecting anew", extra={"action": "socket_deaf"})
-                misses = 0
+                failed_checks = 0
                 await self.close()
                 try:
                     async with asyncio.timeout(AT_START):
@@ -112,9 +121,10 @@ class Socket:
                     log.warning("Slack cannot be reached", extra={"action": "socket_unreachable"})
 
     async def close(self) -> None:
-        link, self._link = self._link, None
-        if link is not None:
-            await link.close()  # type: ignore[no-untyped-call]
+        """Close the connection if it is open."""
+        connection, self._link = self._link, None
+        if connection is not None:
+            await connection.close()  # type: ignore[no-untyped-call]
 
     async def _connect(self) -> None:
         self._link = _Link(self._token, logger=quiet, web_client=self._client, ping_interval=PING)
@@ -126,18 +136,18 @@ class Socket:
         await self._hello.wait()
 
     async def _on_message(self, client: Any, message: Mapping[str, Any], raw: str | None = None) -> None:
-        link = self._link
-        if message.get("type") == "hello" and link is not None and link is client:
-            self._taken = link.current_session
+        connection = self._link
+        if message.get("type") == "hello" and connection is not None and connection is client:
+            self._taken = connection.current_session
             self._hello.set()
 
     async def _received(self, client: Any, request: SocketModeRequest) -> None:
         payload = None
         try:
-            answer = await self._app.async_dispatch(
+            response = await self._app.async_dispatch(
                 AsyncBoltRequest(mode="socket_mode", body=request.payload)
             )
-            payload = json.loads(answer.body) if answer.body else None
+            payload = json.loads(response.body) if response.body else None
         except BOLT_FAULTS:
             log.warning("refused: malformed", extra={"action": "slack_request_refused"})
         await client.send_socket_mode_response(SocketModeResponse(request.envelope_id, payload))

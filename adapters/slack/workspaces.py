@@ -1,4 +1,4 @@
-"""The workspaces that installed us, and a client for each."""
+"""The workspaces that have installed the app, and Web API clients for them."""
 
 from __future__ import annotations
 
@@ -25,13 +25,12 @@ from bot.ports import Clock, UnavailableError
 
 OFFICIAL = "https://slack.com/api/"
 PATIENCE = 20.0
-"""Seconds for one call of the Web API."""
+"""The timeout of one Web API call."""
 AT_START = 10.0
-"""Seconds for checking a token."""
 _BELIEVED = 30.0
-"""Seconds until Slack is asked again whether it accepts our token."""
+"""How long the readiness check reuses the result of `auth.test`."""
 quiet = logging.getLogger("convenor.slack.library")
-"""For the libraries. They would log what people typed, so it logs nothing."""
+"""The logger for Bolt and the Slack SDK. It discards everything, because they would log user input."""
 quiet.setLevel(logging.CRITICAL + 1)
 quiet.propagate = False
 quiet.addHandler(logging.NullHandler())
@@ -39,49 +38,60 @@ quiet.addHandler(logging.NullHandler())
 
 @frozen
 class Installation:
-    """Our installation in a workspace, or in an organisation with all its workspaces. `user` is the bot as
-    people mention it. `since`: when it was installed. Times are Unix seconds."""
+    """An installation of the app in one workspace, or in a whole Enterprise Grid organisation.
+
+    The field names are the JSON keys in the vault.
+    """
 
     team: str
     """The id of the workspace or organisation."""
     token: str
     user: str = ""
+    """The id of the bot user, which people mention."""
     bot: str = ""
+    """The bot id."""
     name: str = ""
     since: int = 0
+    """The installation time in Unix seconds."""
     refresh: str = ""
-    """The refresh token, if tokens expire."""
+    """The refresh token, if token rotation is enabled."""
     expires: int = 0
-    """When the token ends; 0: never."""
+    """The token's expiry in Unix seconds, or 0 if it does not expire."""
     scopes: str = ""
-    """What the workspace allows us, with commas. Empty: we did not ask."""
+    """The granted scopes, separated by commas, or "" if they are unknown."""
 
 
 Find = Callable[[str], Awaitable[Installation | None]]
-"""Finds an installation by the id of the workspace, the organisation, or our bot there. None: not
-installed."""
+"""A function that returns the installation for a workspace, enterprise or bot user id, or None."""
 
 
 class NotInstalledError(Exception):
-    """There is no token for this workspace."""
+    """The error raised for a workspace that has not installed the app."""
 
 
 class _Client(AsyncWebClient):
-    async def api_call(self, api_method: str, **given: Any) -> AsyncSlackResponse:
+    async def api_call(self, api_method: str, **kwargs: Any) -> AsyncSlackResponse:
         try:
-            return await super().api_call(api_method, **given)
-        except AttributeError as unread:
-            # The library expects JSON. A proxy may answer with something else.
-            raise SlackClientError("not an answer of Slack") from unread
+            return await super().api_call(api_method, **kwargs)
+        except AttributeError as error:
+            # The SDK expects JSON, but a proxy may respond with something else.
+            raise SlackClientError("not an answer of Slack") from error
 
 
 class Workspaces:
-    """`token`: of the only workspace. `find`: for several workspaces."""
+    """The source of installations and Web API clients, for one workspace or for many."""
 
     def __init__(
         self, api_url: str | None, token: str | None, find: Find | None = None, clock: Clock | None = None
     ) -> None:
-        """`clock` hears what time it is at Slack."""
+        """Create the registry.
+
+        Args:
+            api_url: The base URL of the Web API, or None for Slack's own.
+            token: The bot token of a single-workspace deployment.
+            finder: The lookup for workspaces that installed the app through OAuth.
+            clock: A clock to correct with the dates in Slack's responses.
+        """
         self.api_url = f"{api_url}/" if api_url else OFFICIAL
         self._clock = clock
         self._token = token
@@ -93,9 +103,9 @@ class Workspaces:
 
     @property
     def session(self) -> ClientSession:
-        """Shared by all calls, which is three times as fast."""
+        """The HTTP session that all calls share, which makes them three times as fast."""
         if self._session is None:
-            # Slack's library would use a proxy even for this machine.
+            # The Slack SDK's own session would use a proxy even for localhost.
             traces = [hear_dates(TraceConfig(), self._clock)] if self._clock is not None else []
             self._session = ClientSession(
                 timeout=ClientTimeout(total=PATIENCE), trust_env=False, trace_configs=traces
@@ -103,29 +113,42 @@ class Workspaces:
         return self._session
 
     async def open(self) -> None:
-        """Checks the token of the only workspace. Raises UnavailableError."""
+        """Verify the configured bot token, if any, and load its installation.
+
+        Raises:
+            UnavailableError: Slack is unreachable or rejects the token.
+        """
         if self._token is not None:
             self._only = await self.who_is(self._token)
 
     async def close(self) -> None:
+        """Close the shared HTTP session."""
         if self._session is not None:
             await self._session.close()
             self._session = None
 
     async def trouble(self) -> str:
-        """Why Slack does not accept the token of the only workspace. Empty: all is well."""
+        """Return the reason why the configured bot token is unusable, or "" if there is no problem.
+
+        Slack is asked at most once every 30 seconds.
+        """
         if self._token is not None and self._asked_again <= time.monotonic():
             try:
-                self._only = await self.who_is(self._token)  # We may be allowed more now.
+                self._only = await self.who_is(self._token)  # More scopes may have been granted.
                 self._refused = ""
-            except UnavailableError as refused:
-                self._refused = str(refused)
+            except UnavailableError as error:
+                self._refused = str(error)
             self._asked_again = time.monotonic() + _BELIEVED
         return self._refused
 
     def client_of(self, token: str | None, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
-        """`retry`: try again after a broken connection, if that does no harm. `workspace`: which one of an
-        organisation."""
+        """Create a Web API client for a token.
+
+        Args:
+            token: The bot token, or None for methods that need none.
+            retry: Whether to retry after a connection error. Use it only if a repeated call is harmless.
+            workspace: The workspace to address, if the token belongs to an organisation.
+        """
         handlers: list[AsyncRetryHandler] = [AsyncConnectionErrorRetryHandler()] if retry else []
         return _Client(
             token=token,
@@ -138,74 +161,95 @@ class Workspaces:
         )
 
     async def who_is(self, token: str) -> Installation:
-        """Where a bot token is installed. Raises UnavailableError with what an operator can do."""
+        """Call `auth.test`, record the workspace's URL and return the token's installation.
+
+        Raises:
+            UnavailableError: The call failed. The message tells the operator what to do.
+        """
         try:
             async with asyncio.timeout(AT_START):
-                answer = await self.client_of(token, retry=True).auth_test()
-        except API_ERRORS as fault:
-            raise _unfit("SLACK_BOT_TOKEN", fault) from fault
-        whole = answer.get("is_enterprise_install")
-        team = str(answer.get("enterprise_id" if whole else "team_id") or "")
-        if url := str(answer.get("url") or ""):
+                response = await self.client_of(token, retry=True).auth_test()
+        except API_ERRORS as error:
+            raise _unfit("SLACK_BOT_TOKEN", error) from error
+        is_org_wide = response.get("is_enterprise_install")
+        team = str(response.get("enterprise_id" if is_org_wide else "team_id") or "")
+        if url := str(response.get("url") or ""):
             SITES[team] = url
         return Installation(
             team=team,
             token=token,
-            user=str(answer.get("user_id") or ""),
-            bot=str(answer.get("bot_id") or ""),
-            name=str(answer.get("team") or ""),
-            scopes=str(answer.headers.get("x-oauth-scopes") or "").replace(" ", ""),
+            user=str(response.get("user_id") or ""),
+            bot=str(response.get("bot_id") or ""),
+            name=str(response.get("team") or ""),
+            scopes=str(response.headers.get("x-oauth-scopes") or "").replace(" ", ""),
         )
 
     async def check_app_token(self, token: str) -> None:
-        """Checks the app-level token. Raises UnavailableError."""
+        """Check that the app-level token can open a Socket Mode connection.
+
+        Raises:
+            UnavailableError: Slack is unreachable or rejects the token.
+        """
         try:
             async with asyncio.timeout(AT_START):
                 await self.client_of(None, retry=True).apps_connections_open(app_token=token)
-        except API_ERRORS as fault:
-            raise _unfit("SLACK_APP_TOKEN", fault) from fault
+        except API_ERRORS as error:
+            raise _unfit("SLACK_APP_TOKEN", error) from error
 
     async def installed(self, team: str) -> Installation | None:
-        """Raises UnavailableError."""
+        """Return the installation for a workspace or organisation, or None if there is none.
+
+        Raises:
+            UnavailableError: The bot token has not been verified yet, or the lookup failed.
+        """
         if self._only is not None and (self.find is None or team == self._only.team):
-            # There is only one workspace. In shared channels Slack names that of the author.
+            # A single-workspace deployment ignores `team`, which is the author's workspace in a shared
+            # channel.
             return self._only
         if self.find is None and self._token is not None:
             raise UnavailableError("Slack was not reached yet.")
         return await self.find(team) if self.find is not None else None
 
     async def allows(self, team: str, scope: str) -> bool | None:
-        """Whether the workspace gave us this permission. None: we cannot tell."""
+        """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
         with suppress(UnavailableError):
-            installed = await self.installed(team)
-            if installed is not None and installed.scopes:
-                return scope in installed.scopes.split(",")
+            installation = await self.installed(team)
+            if installation is not None and installation.scopes:
+                return scope in installation.scopes.split(",")
         return None
 
     async def home(self, team: str, organisation: str) -> str:
-        """The id under which we know the people of a workspace. If the organisation installed us, it is the
-        organisation's: people are the same in all its workspaces."""
-        installed = await self.installed(organisation) if organisation else None
-        return organisation if installed is not None and installed.team == organisation else team
+        """Return the id under which a workspace's users are stored.
+
+        For an org-wide installation this is the enterprise id, because users are the same in all of the
+        organisation's workspaces.
+        """
+        installation = await self.installed(organisation) if organisation else None
+        return organisation if installation is not None and installation.team == organisation else team
 
     async def learn_site(self, team: str) -> None:
-        """Asks once where the workspace is, for links to its messages."""
-        if team not in SITES and (installed := await self.installed(team)) is not None:
+        """Fetch the workspace's URL for use in message links, unless it is already known."""
+        if team not in SITES and (installation := await self.installed(team)) is not None:
             with suppress(UnavailableError):
-                await self.who_is(installed.token)
+                await self.who_is(installation.token)
             SITES.setdefault(team, "https://slack.com")
 
     async def client(self, team: str, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
-        """Raises NotInstalledError."""
-        installed = await self.installed(team)
-        if installed is None:
+        """Return a Web API client with the bot token of a workspace or organisation.
+
+        Raises:
+            NotInstalledError: The app is not installed there.
+            UnavailableError: The installation cannot be looked up.
+        """
+        installation = await self.installed(team)
+        if installation is None:
             raise NotInstalledError(team)
-        return self.client_of(installed.token, retry=retry, workspace=workspace)
+        return self.client_of(installation.token, retry=retry, workspace=workspace)
 
 
 def _unfit(variable: str, fault: BaseException) -> UnavailableError:
     code = get_error_code(fault)
-    kind = "xapp-" if variable == "SLACK_APP_TOKEN" else "xoxb-"
+    prefix = "xapp-" if variable == "SLACK_APP_TOKEN" else "xoxb-"
     if code == "missing_scope" and variable == "SLACK_APP_TOKEN":
         return UnavailableError(
             "SLACK_APP_TOKEN lacks the scope connections:write. Generate an app-level token with it."
@@ -215,7 +259,7 @@ def _unfit(variable: str, fault: BaseException) -> UnavailableError:
     if code and code not in UNSURE:
         return UnavailableError(
             f"Slack does not accept {variable} ({code}). Copy it again, whole, from the page of your app: it begins"
-            f" with {kind}. Then start Convenor again."
+            f" with {prefix}. Then start Convenor again."
         )
     return UnavailableError(
         f"Slack could not be asked about {variable} ({code or type(fault).__name__}). Check the connection of this"
@@ -224,7 +268,10 @@ def _unfit(variable: str, fault: BaseException) -> UnavailableError:
 
 
 def forget_environment() -> None:
-    """Bolt would read these by itself, and keep tokens in files."""
+    """Remove the Slack credentials from the process environment.
+
+    Bolt would otherwise read them itself, and store tokens in files.
+    """
     for name in (
         "SLACK_BOT_TOKEN",
         "SLACK_APP_TOKEN",

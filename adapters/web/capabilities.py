@@ -1,4 +1,4 @@
-"""The capabilities of the browser, for people whom email notifies."""
+"""The capabilities of the web platform, whose users are notified by email."""
 
 from typing import Final
 

@@ -1,21 +1,24 @@
-"""Alerts for operators, by an incoming webhook as Slack has them."""
+"""Operator alerts, which are sent to a Slack-compatible incoming webhook."""
 
 from __future__ import annotations
 
 from aiohttp import ClientError, ClientSession, ClientTimeout
 
 _PATIENCE = 20.0
-"""Seconds for one alert."""
 
 
 async def alert(url: str, text: str) -> None:
-    """Raises OSError where nobody took it."""
+    """Post an alert to a webhook URL.
+
+    Raises:
+        OSError: The request failed or was rejected.
+    """
     try:
         async with (
             ClientSession(timeout=ClientTimeout(total=_PATIENCE)) as session,
-            session.post(url, json={"text": text}) as answered,
+            session.post(url, json={"text": text}) as response,
         ):
-            answered.raise_for_status()
-    except (ClientError, TimeoutError) as fault:
-        # The address is a secret, and stands in what the library says.
-        raise OSError(f"CONVENOR_ALERT_URL does not take it ({type(fault).__name__})") from None
+            response.raise_for_status()
+    except (ClientError, TimeoutError) as error:
+        # The URL is a secret, and aiohttp's error message contains it.
+        raise OSError(f"CONVENOR_ALERT_URL does not take it ({type(error).__name__})") from None

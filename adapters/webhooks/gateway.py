@@ -1,4 +1,4 @@
-"""Sends webhooks, signed as Standard Webhooks has it (standardwebhooks.com). To the dispatcher it is a platform."""
+"""Delivery of outgoing webhooks, signed according to Standard Webhooks (standardwebhooks.com)."""
 
 from __future__ import annotations
 
@@ -17,17 +17,18 @@ from bot.models.webhooks import SECRET_PREFIX, Networks, WebhookRequest, may_rea
 from bot.ports import Clock
 
 PATIENCE: Final = 15.0
-"""Seconds for a receiver to answer. Less than the dispatcher waits, who would take it for an outage."""
+"""This is shorter than the outbox dispatcher's timeout, which would be treated as an outage."""
 SHORTEST_PAUSE, LONGEST_PAUSE = timedelta(seconds=5), timedelta(hours=12)
-"""Between two tries. Each pause is three times the age of the event: twelve tries take more than two days."""
+"""Bounds of the retry delay, which is three times the event's age. Twelve attempts take over two days."""
 _GONE: Final = 410
 
 
 class _Forbidden(OSError):
-    """The name of a receiver leads where no webhook may go."""
+    """A receiver's host name resolves to an address that webhooks may not reach."""
 
 
 def signature(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
+    """Return the `webhook-signature` header: an HMAC-SHA256 of the id, timestamp and body."""
     key = b64decode(secret.removeprefix(SECRET_PREFIX))
     return (
         "v1," + b64encode(hmac.digest(key, f"{message_id}.{timestamp}.".encode() + body, "sha256")).decode()
@@ -35,13 +36,20 @@ def signature(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
 
 
 class Webhooks:
-    """A gateway. `allowed`: the private networks to which the operator lets them go."""
+    """The gateway through which the outbox dispatcher delivers webhooks.
+
+    `allowed_networks` are the private networks that the operator permits webhooks to reach.
+    """
 
     def __init__(self, allowed: Networks, clock: Clock) -> None:
         self._allowed, self._clock = allowed, clock
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
-        """Its id is the same for each try. No error names the URL."""
+        """Deliver a webhook, with the same id on every attempt.
+
+        Raises:
+            GatewayError: Delivery failed. The message never contains the URL.
+        """
         request = view.webhook
         if request is None:
             raise GatewayError("the key of this server has changed", permanent=True)
@@ -49,21 +57,21 @@ class Webhooks:
             raise GatewayError("paused", permanent=True)
         try:
             status = await self._send(request, f"msg_{view.nonce}")
-        except ClientConnectorError as fault:
-            if isinstance(fault.os_error, _Forbidden):
+        except ClientConnectorError as error:
+            if isinstance(error.os_error, _Forbidden):
                 raise GatewayError("address not allowed", permanent=True) from None
-            raise self._failed(request, type(fault).__name__) from None
-        except (ClientError, OSError, ValueError) as fault:
-            raise self._failed(request, type(fault).__name__) from None
+            raise self._failed(request, type(error).__name__) from None
+        except (ClientError, OSError, ValueError) as error:
+            raise self._failed(request, type(error).__name__) from None
         if not 200 <= status < 300:
             raise self._failed(request, f"HTTP {status}", is_gone=status == _GONE)
         return MessageRef(channel, view.nonce)
 
     async def _send(self, request: WebhookRequest, message_id: str) -> int:
-        """Returns the status. What a receiver says besides is not read, and no redirect is followed."""
+        """Send the request and return its status, without reading the body or following redirects."""
 
-        def checked_socket(info: tuple[Any, ...]) -> socket.socket:
-            # This is the very address that is called, so a name cannot lead elsewhere the second time.
+        def make_checked_socket(info: tuple[Any, ...]) -> socket.socket:
+            # Check the address that is actually connected to, which prevents DNS rebinding.
             family, kind, protocol, _, (address, *_) = info
             if not may_reach(address, self._allowed, is_encrypted=request.url.lower().startswith("https:")):
                 raise _Forbidden
@@ -77,33 +85,34 @@ class Webhooks:
             "webhook-timestamp": str(timestamp),
             "webhook-signature": signature(request.secret, message_id, timestamp, body),
         }
-        connector, timeout = TCPConnector(socket_factory=checked_socket), ClientTimeout(total=PATIENCE)
+        connector = TCPConnector(socket_factory=make_checked_socket)
+        timeout = ClientTimeout(total=PATIENCE)
         async with (
             ClientSession(connector=connector, timeout=timeout, auto_decompress=False) as session,
-            session.post(request.url, data=body, headers=headers, allow_redirects=False) as answer,
+            session.post(request.url, data=body, headers=headers, allow_redirects=False) as response,
         ):
-            return answer.status
+            return response.status
 
     def _failed(self, request: WebhookRequest, why: str, *, is_gone: bool = False) -> GatewayError:
         if request.since is None or is_gone:
             return GatewayError(why, permanent=True)
-        pause = min(max(3 * (self._clock.now() - request.since), SHORTEST_PAUSE), LONGEST_PAUSE)
-        return GatewayError(why, fate=DeliveryOutcome.UNKNOWN, retry_after=pause.total_seconds())
+        delay = min(max(3 * (self._clock.now() - request.since), SHORTEST_PAUSE), LONGEST_PAUSE)
+        return GatewayError(why, fate=DeliveryOutcome.UNKNOWN, retry_after=delay.total_seconds())
 
     def place(self, channel: ChannelRef) -> str:
-        """Each receiver fails alone."""
+        """Return a separate outage key for each receiver, because receivers fail independently."""
         return str(channel)
 
     async def reach(self, place: str) -> None:
-        """Only a webhook can tell whether a receiver answers."""
+        """Do nothing, because only a delivery can show whether a receiver is available."""
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
-        """It is sent again: receivers know a repeat by its id."""
+        """Return None, so that the webhook is sent again. Receivers detect duplicates by id."""
         return None
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
-        """A change is an event of its own."""
+        """Do nothing, because each change is sent as a separate event."""
         return message
 
     async def delete(self, message: MessageRef) -> None:
-        """Nobody can take a webhook back."""
+        """Do nothing, because a webhook cannot be recalled."""

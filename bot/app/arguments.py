@@ -1,4 +1,4 @@
-"""The command line of `convenor`."""
+"""The argument parser of the `convenor` command line."""
 
 from __future__ import annotations
 
@@ -27,23 +27,28 @@ COMMANDS = {
     **count.COMMANDS,
 }
 USAGE = 2
-"""The exit code for a wrong command line."""
+"""The exit code for invalid arguments."""
 
 
 class _Parser(ArgumentParser):
-    """Says in one sentence what is wrong."""
+    """An argument parser that reports errors in one line, without the usage text."""
 
     def error(self, message: str) -> NoReturn:
+        """Print the message with a pointer to `--help`, and exit."""
         self.exit(USAGE, f"{self.prog}: {message}. See: {self.prog} --help\n")
 
 
 def read(given: Sequence[str]) -> Namespace:
-    """The options, with `command`. Raises SystemExit after an error message."""
+    """Parse the command line. The result's `command` is the name of the subcommand.
+
+    Raises:
+        SystemExit: The arguments are invalid, or help or the version was printed.
+    """
     parser = _whole()
-    first = next((one for one in given if not one.startswith("-")), None)
+    first = next((argument for argument in given if not argument.startswith("-")), None)
     if first is not None and first not in COMMANDS:
-        near = get_close_matches(first, COMMANDS, 1, 0.5)
-        hint = f"Did you mean: convenor {near[0]}" if near else f"There are: {', '.join(COMMANDS)}"
+        similar = get_close_matches(first, COMMANDS, 1, 0.5)
+        hint = f"Did you mean: convenor {similar[0]}" if similar else f"There are: {', '.join(COMMANDS)}"
         parser.exit(USAGE, f"convenor: there is no command {first[:40]!r}. {hint}\n")
     if first is None and not given:
         parser.print_help(sys.stdout)
@@ -60,28 +65,30 @@ def _whole() -> ArgumentParser:
     )
     parser.add_argument("--version", action="version", version=f"convenor {__version__}")
     commands = parser.add_subparsers(dest="command", metavar="COMMAND", required=True, parser_class=_Parser)
-    made = {
+    subparsers = {
         name: commands.add_parser(
             name,
-            help=about,
-            description=f"{about[0].upper()}{about[1:]}.",
+            help=description,
+            description=f"{description[0].upper()}{description[1:]}.",
             allow_abbrev=False,
             formatter_class=RawDescriptionHelpFormatter,
         )
-        for name, about in COMMANDS.items()
+        for name, description in COMMANDS.items()
     }
     for name in ("run", "console", "play", "check", "migrate", "backup", "restore", "export", "deliveries"):
-        made[name].add_argument("--database", metavar="URL", help="instead of CONVENOR_DATABASE_URL")
-    made["console"].add_argument("--as", dest="name", metavar="NAME", help="who you are in the terminal")
+        subparsers[name].add_argument("--database", metavar="URL", help="instead of CONVENOR_DATABASE_URL")
+    subparsers["console"].add_argument(
+        "--as", dest="name", metavar="NAME", help="who you are in the terminal"
+    )
     for name in ("run", "console"):
-        made[name].add_argument(
+        subparsers[name].add_argument(
             "--verbose", action="store_true", help="also log what the platforms and libraries do"
         )
-    made["check"].add_argument("--mail", metavar="ADDRESS", help="send a test e-mail there")
-    made["check"].add_argument(
+    subparsers["check"].add_argument("--mail", metavar="ADDRESS", help="send a test e-mail there")
+    subparsers["check"].add_argument(
         "--handover", action="store_true", help="print the page for the next operator, as HTML"
     )
-    made["play"].description = (
+    subparsers["play"].description = (
         "Plays a conversation against a fresh (or the given) database, on a virtual clock.\n\n"
         "  ana: /group create Tea      ana says it in #main\n"
         "  ben #board: /poll list      in another channel\n"
@@ -91,25 +98,27 @@ def _whole() -> ArgumentParser:
         "  restart                     the bot starts again\n"
         "  # …                         a comment"
     )
-    made["play"].add_argument("file", metavar="FILE", help="the conversation; - is standard input")
-    made["play"].add_argument("--json", action="store_true", help="one JSON object for each line")
-    made["play"].add_argument("--start", metavar="MOMENT", help="when it begins, as in 2026-12-01T09:00Z")
-    made["manifest"].add_argument("platform", metavar="PLATFORM", help="slack or discord")
-    made["manifest"].add_argument("--mode", choices=("socket", "http"), help="how Slack reaches us")
+    subparsers["play"].add_argument("file", metavar="FILE", help="the conversation; - is standard input")
+    subparsers["play"].add_argument("--json", action="store_true", help="one JSON object for each line")
+    subparsers["play"].add_argument(
+        "--start", metavar="MOMENT", help="when it begins, as in 2026-12-01T09:00Z"
+    )
+    subparsers["manifest"].add_argument("platform", metavar="PLATFORM", help="slack or discord")
+    subparsers["manifest"].add_argument("--mode", choices=("socket", "http"), help="how Slack reaches us")
     for name in count.COMMANDS:
-        count.add_arguments(name, made[name])
-    export.add_arguments(made["export"])
-    deliveries.add_arguments(made["deliveries"])
-    verify.add_arguments(made["verify"])
-    made["backup"].add_argument("file", metavar="FILE", help="the copy")
-    made["restore"].description = (
+        count.add_arguments(name, subparsers[name])
+    export.add_arguments(subparsers["export"])
+    deliveries.add_arguments(subparsers["deliveries"])
+    verify.add_arguments(subparsers["verify"])
+    subparsers["backup"].add_argument("file", metavar="FILE", help="the copy")
+    subparsers["restore"].description = (
         "Goes on from a backup. Stop Convenor, and put the backup in the place of the database first.\n"
         "Polls that were open get three more days, and everybody votes again. Each channel is told once."
     )
-    made["restore"].add_argument(
+    subparsers["restore"].add_argument(
         "--since",
         metavar="MOMENT",
         help="when the copy was made, as in 2026-12-01T14:00Z, if Convenor cannot see it",
     )
-    made["demo"].add_argument("--fast", action="store_true", help="without pauses")
+    subparsers["demo"].add_argument("--fast", action="store_true", help="without pauses")
     return parser

@@ -1,4 +1,4 @@
-"""Puts the engine, the features, the store and the platforms together."""
+"""Assembly of the engine, the features, the store and the platforms."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class App:
-    """A running Convenor, without its platforms."""
+    """The assembled application, without its platforms."""
 
     database: Database
     store: Store
@@ -51,13 +51,13 @@ class App:
     clock: Clock
 
     async def start(self) -> None:
-        """Continues what a dead instance left undone."""
+        """Recover the work that a previous process left unfinished, and schedule the retention sweep."""
         await self.jobs.recover_at_startup(self.clock.now())
         if self.engine.registry.forgets_after is not None:
             await self.store.write(lambda tx: retention.plan_sweep(tx, self.clock.now()))
 
     async def serve(self) -> None:
-        """Starts, and does by itself what becomes due."""
+        """Start the application and its scheduler."""
         await self.start()
         self.store.on_promise = self.scheduler.wake
         self.store.listen()
@@ -65,26 +65,27 @@ class App:
         await self.scheduler.start()
 
     async def ready(self) -> str:
-        """What is wrong with the database. Empty: nothing."""
+        """Return why the database is unavailable, or "" if it can be read."""
         try:
             await self.store.read(lambda tx: None)
-        except UnavailableError as trouble:
-            return str(trouble)
+        except UnavailableError as error:
+            return str(error)
         return ""
 
     async def right_time(self) -> str:
-        """What is wrong with the clock. Empty: nothing."""
+        """Return a warning if the system clock has jumped, or "" if it has not."""
         return f"The clock leapt by {leap}. Set it right." if (leap := self.clock.leap) else ""
 
     async def delivers(self) -> str:
-        """Which platforms take no messages, and why. Empty: all do."""
-        away = await self.store.read(lambda tx: tx.outages())
+        """Describe the platforms that are not accepting messages, or return "" if all are."""
+        outages = await self.store.read(lambda tx: tx.outages())
         return " ".join(
-            f"{each.platform} takes no messages since {each.since:%H:%M} UTC: {each.why}." for each in away
+            f"{outage.platform} takes no messages since {outage.since:%H:%M} UTC: {outage.why}."
+            for outage in outages
         )
 
     async def close(self) -> None:
-        """Finishes what was accepted, and closes the database."""
+        """Finish the work in progress and close the database."""
         await self.scheduler.stop()
         self.store.close()
         self.database.release()
@@ -102,9 +103,22 @@ def build(
     has_budgets: bool = True,
     forgets_after: timedelta | None = None,
 ) -> App:
-    """Opens the database, and makes its tables if it is empty. `gateways` by platform; `web`: our pages. Only with
-    `restores` it may be a copy. Without budgets people can do everything as often as they like. Raises
-    StorageError."""
+    """Open the database, create its tables if it is empty, and assemble the application.
+
+    Args:
+        url: The database URL.
+        gateways: The gateway for each platform name.
+        clock: The time source. None uses the system clock.
+        key: The generator of entity keys.
+        card_edit_interval: The minimum time between two edits of a card.
+        web: The builder of links to web pages, or None if there are no pages.
+        allow_backup: Whether the database may be a backup that has not been restored yet.
+        has_quotas: Whether the limits on how often people can act are enforced.
+        retention_period: How long personal data is kept, or None for no limit.
+
+    Raises:
+        StorageError: The database is unavailable, in use, or a backup.
+    """
     clock, features = clock or SystemClock(), all_features()
     database = Database(url)
     database.take()
@@ -130,17 +144,21 @@ def build(
 
 
 def platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWork], ...]:
-    """The configured platforms, and those of other packages. The others are not loaded. Raises SettingsError."""
-    made: list[Platform[UnitOfWork]] = []
+    """Build the configured chat platforms and those of plugins. Other adapters are not imported.
+
+    Raises:
+        SettingsError: A platform is misconfigured, or a plugin cannot be loaded.
+    """
+    built_in: list[Platform[UnitOfWork]] = []
     if "Slack" in settings.platforms:
         from adapters.slack.platform import SlackPlatform
 
-        made.append(SlackPlatform(settings, commands(), clock))
+        built_in.append(SlackPlatform(settings, commands(), clock))
     if "Discord" in settings.platforms:
         from adapters.discord.platform import DiscordPlatform
 
-        made.append(DiscordPlatform(settings, commands(), clock))
-    return (*made, *outside_platforms(settings, commands(), clock))
+        built_in.append(DiscordPlatform(settings, commands(), clock))
+    return (*built_in, *outside_platforms(settings, commands(), clock))
 
 
 def make_web_and_email(
@@ -171,40 +189,53 @@ def make_web_and_email(
 
 
 def manifest(name: str, settings: Settings, mode: str | None) -> str:
-    """What a platform must know about our commands. Raises SettingsError."""
+    """Render the manifest that registers the commands with Slack or Discord.
+
+    Raises:
+        SettingsError: The platform has no manifest, or a setting that it needs is missing.
+    """
     if name == "slack":
         from adapters.slack.manifest import Mode
-        from adapters.slack.manifest import manifest as of_slack
+        from adapters.slack.manifest import manifest as slack_manifest
 
-        return of_slack(commands(), settings, Mode(mode) if mode else None)
+        return slack_manifest(commands(), settings, Mode(mode) if mode else None)
     if name == "discord":
-        from adapters.discord.manifest import manifest as of_discord
+        from adapters.discord.manifest import manifest as discord_manifest
 
-        return of_discord(commands())
+        return discord_manifest(commands())
     raise SettingsError(f"There is no manifest for {name}. There are those for: slack, discord")
 
 
 def commands() -> Mapping[str, CommandSignature]:
-    """All commands by path."""
+    """Return the signatures of all commands, including those of plugins, by path."""
     return {
         path: get_signature(handler.command) for path, handler in Registry(all_features()).commands.items()
     }
 
 
 async def run(settings: Settings, url: str, say: Callable[[str], None], greet: Callable[[str], None]) -> None:
-    """Serves all configured platforms until it is cancelled. If one ends, the others go on. `say` tells the
-    operator what is wrong, `greet` where its pages are. Raises StorageError, and SettingsError when no platform
-    is left."""
+    """Serve all configured platforms until cancelled. If one is misconfigured, the others continue.
+
+    Args:
+        settings: The configuration.
+        url: The database URL.
+        warn: Reports a problem to the operator.
+        greet: Tells the operator the address of the web pages.
+
+    Raises:
+        StorageError: The database cannot be opened.
+        SettingsError: No platform is left running.
+    """
     from adapters.web.http.server import Server, for_operators
     from adapters.webhooks.alerts import alert
     from adapters.webhooks.gateway import Webhooks
 
-    for half in settings.halves:
-        say(half)
+    for problem in settings.halves:
+        say(problem)
     clock = SystemClock()
-    served = platforms(settings, clock)
+    chat_platforms = platforms(settings, clock)
     web, email = make_web_and_email(settings, clock)
-    gateways = {platform.name: platform.gateway for platform in (*served, email)}
+    gateways = {platform.name: platform.gateway for platform in (*chat_platforms, email)}
     has_pages = bool(settings.web_url or settings.mails)
     app = build(
         url,
@@ -230,35 +261,36 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
     server.ready["clock"] = app.right_time
     server.ready["messages"] = app.delivers
     address = settings.alert_url.get_secret_value() if settings.alert_url else ""
-    watch = Monitor(
+    monitor = Monitor(
         app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, email.set_aside
     )
     token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""
-    server.serve("GET", "/metrics", for_operators(watch.metrics, token))
+    server.serve("GET", "/metrics", for_operators(monitor.metrics, token))
     tasks: set[asyncio.Task[None]] = set()
-    watching: asyncio.Task[None] | None = None
+    monitor_task: asyncio.Task[None] | None = None
     try:
         is_listening = await server.start()
         await app.serve()
-        watching = asyncio.create_task(watch.run())
-        chats = {asyncio.create_task(platform.run(services), name=platform.name) for platform in served}
-        pages = asyncio.create_task(web.run(services), name=web.name)
-        tasks = {*chats, pages}
-        if (
-            is_listening
-        ):  # Every email links to a page, so emails wait in the outbox while there are no pages.
+        monitor_task = asyncio.create_task(monitor.run())
+        chat_tasks = {
+            asyncio.create_task(platform.run(services), name=platform.name) for platform in chat_platforms
+        }
+        web_task = asyncio.create_task(web.run(services), name=web.name)
+        tasks = {*chat_tasks, web_task}
+        # Every email links to a page, so emails stay in the outbox while the server is not listening.
+        if is_listening:
             tasks.add(asyncio.create_task(email.run(services), name="email"))
         # The web platform adds its routes before it first waits, and callbacks run in the order of scheduling.
         asyncio.get_running_loop().call_soon(server.finish_starting)
         if greeting := await web.greeting(services):
             greet(greeting)
-        # The web alone keeps us running only if there is e-mail.
-        needed = {*chats, pages} if settings.smtp_url else chats
-        await _until_none_is_left(needed, tasks, say)
+        # The web platform alone keeps the process running only if email is configured.
+        essential = {*chat_tasks, web_task} if settings.smtp_url else chat_tasks
+        await _until_none_is_left(essential, tasks, say)
     finally:
-        if watching is not None:
-            watching.cancel()
-        # First we finish posts, then requests. Both need the database.
+        if monitor_task is not None:
+            monitor_task.cancel()
+        # Finish outgoing messages first, then requests. Both need the database.
         await app.scheduler.stop()
         for task in tasks:
             task.cancel()
@@ -270,36 +302,41 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
 async def _until_none_is_left(
     needed: set[asyncio.Task[None]], running: set[asyncio.Task[None]], say: Callable[[str], None]
 ) -> None:
-    left = needed
-    while left:
+    remaining = needed
+    while remaining:
         done, running = await asyncio.wait(running, return_when=asyncio.FIRST_COMPLETED)
-        left = left & running
+        remaining = remaining & running
         for task in done:
-            fault = task.exception()
-            if not isinstance(fault, SettingsError) or not left:
+            error = task.exception()
+            if not isinstance(error, SettingsError) or not remaining:
                 task.result()
-            say(f"{task.get_name()}: {fault}")
+            say(f"{task.get_name()}: {error}")
 
 
 # The playground
 
 
 def fresh(folder: Path) -> Callable[[Mapping[str, Gateway], Clock], App]:
-    """Returns a function that empties the folder and builds on a new database. Keys and draws are the same
-    each time, so the tour can name people."""
+    """Return a function that empties the folder and builds an application on a new database in it.
 
-    def made(gateways: Mapping[str, Gateway], clock: Clock) -> App:
+    Keys and draws are the same each time, so that the guided tour can name people.
+    """
+
+    def rebuild(gateways: Mapping[str, Gateway], clock: Clock) -> App:
         for file in folder.iterdir():
             file.unlink()
         keys, url = count(), f"sqlite:///{folder / 'play.db'}"
         return build(url, gateways, clock=clock, key=lambda: f"play{next(keys):018}", card_rest=timedelta(0))
 
-    return made
+    return rebuild
 
 
 async def play_in_browser(folder: Path, port: int, opened: Callable[[str], None]) -> None:
-    """Serves the playground to this machine until it is cancelled. Calls `opened` with its address. Raises
-    SettingsError."""
+    """Serve the playground on localhost until cancelled, and call `on_ready` with its URL.
+
+    Raises:
+        SettingsError: The server cannot listen on the port.
+    """
     from adapters.web.http.server import Server
     from adapters.web.playground.routes import Playground
 

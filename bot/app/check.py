@@ -1,4 +1,4 @@
-"""`convenor check`: what is wrong with an installation, and how to mend it."""
+"""`convenor check`: diagnosis of an installation, with a remedy for each problem."""
 
 from __future__ import annotations
 
@@ -14,41 +14,42 @@ from bot.ports import CheckResult
 from bot.settings import BadSettings, Settings
 
 BUILT = datetime(2026, 1, 1, tzinfo=UTC)
-"""This version is younger. A clock that shows less is wrong."""
+"""A time before this version was released. A clock that shows an earlier one is wrong."""
 SHOWN = 5
-"""Findings that are mended alike: there may be thousands of channels in which we cannot post."""
+"""The limit for results with the same remedy. There may be thousands of channels in which the bot cannot post."""
 
 
 def of_settings(settings: Settings) -> Iterator[CheckResult]:
-    """Whether settings are missing."""
+    """Report incomplete settings, and whether no platform is configured."""
     yield CheckResult("configuration", "every setting can be read")
-    for half in settings.halves:
-        yield CheckResult("configuration", "is not complete", half)
+    for problem in settings.halves:
+        yield CheckResult("configuration", "is not complete", problem)
     if not settings.platforms and not plugins.installed(plugins.PLATFORMS):
         yield CheckResult("platforms", "none is set, so convenor run opens the playground")
 
 
 def of_packages() -> Iterator[CheckResult]:
-    """What other packages add. It runs with all our rights, so operators should know of it."""
+    """Report the installed plugins. They run with the bot's full privileges, so operators should know of them."""
     for kind, group in (("feature", plugins.FEATURES), ("platform", plugins.PLATFORMS)):
         for entry in plugins.installed(group):
             yield CheckResult(f"{kind} {entry.name}", f"comes from another package: {entry.value}")
 
 
 def of_files(*files: Path) -> Iterator[CheckResult]:
-    """Files that hold tokens: only their owner may read them."""
+    """Report the files with secrets that users other than their owner can access."""
     for file in files:
         if file.exists() and file.stat().st_mode & 0o077:
             yield CheckResult(file.name, "others on this machine can read it", f"Run: chmod 600 {file.name}")
 
 
 def of_bad_settings(bad: BadSettings) -> Iterator[CheckResult]:
-    for fault in bad.faults:
-        yield CheckResult("configuration", "cannot be used", fault)
+    """Yield a failed result for each invalid setting."""
+    for problem in bad.faults:
+        yield CheckResult("configuration", "cannot be used", problem)
 
 
 def of_clock(now: datetime) -> Iterator[CheckResult]:
-    """Whether the clock is plausible, and time zones work."""
+    """Check that the clock is plausible and that the time zone database is installed."""
     if now < BUILT:
         yield CheckResult("clock", f"it shows {now:%Y-%m-%d %H:%M} UTC", "Set this machine's clock.")
     else:
@@ -65,25 +66,26 @@ def of_clock(now: datetime) -> Iterator[CheckResult]:
 
 
 def of_languages() -> CheckResult:
+    """Check that the translation catalogues can be loaded."""
     try:
         names = [catalog.get_native_name(language) for language in catalog.list_languages()]
-    except (OSError, ValueError) as broken:
+    except (OSError, ValueError) as error:
         return CheckResult(
-            "languages", f"a catalogue cannot be read ({broken})", "Get the files of this version again."
+            "languages", f"a catalogue cannot be read ({error})", "Get the files of this version again."
         )
     return CheckResult("languages", ", ".join(names))
 
 
 def report(findings: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]:
-    """The text of each finding, and whether it is well. Of many that are alike, the others are counted."""
-    alike: Counter[tuple[str, bool]] = Counter()
-    for finding in findings:
-        alike[finding.mend or finding.found, not finding.mend] += 1
-        if alike[finding.mend or finding.found, not finding.mend] > SHOWN:
+    """Yield the text of each result and whether it passed. Long runs of similar results are summarised."""
+    similar: Counter[tuple[str, bool]] = Counter()
+    for result in findings:
+        similar[result.mend or result.found, not result.mend] += 1
+        if similar[result.mend or result.found, not result.mend] > SHOWN:
             continue
-        state = "wrong" if finding.mend else "look" if finding.unsure else "ok"
-        line = f"{state:5}  {finding.about}: {finding.found}"
-        yield (f"{line}\n       {finding.mend}" if finding.mend else line), not finding.mend
-    for (text, well), count in alike.items():
+        state = "wrong" if result.mend else "look" if result.unsure else "ok"
+        line = f"{state:5}  {result.about}: {result.found}"
+        yield (f"{line}\n       {result.mend}" if result.mend else line), not result.mend
+    for (text, passed), count in similar.items():
         if count > SHOWN:
-            yield f"{'ok' if well else 'wrong':5}  {count - SHOWN:,} more like this: {text}", well
+            yield f"{'ok' if passed else 'wrong':5}  {count - SHOWN:,} more like this: {text}", passed

@@ -1,6 +1,6 @@
-"""`convenor count` and `convenor draw`: count or draw again, without a database.
+"""`convenor count` and `convenor draw`: independent recounts and repeated draws, without a database.
 
-Exit codes are those of `bot.app.cli`. What cannot be counted or drawn returns 2.
+The exit codes are those of `bot.app.cli`. Invalid input returns 2.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ COMMANDS: Final = {
     "count": "count a ballot file again: BLT, a Debian tally sheet, or our JSON",
     "draw": "repeat a draw by RFC 3797, verifiable random selection",
 }
-"""The commands, and what they do."""
+"""The help text of each subcommand."""
 
 RULES: Final = (
     "irv",
@@ -40,14 +40,14 @@ RULES: Final = (
     "gnso-council",
     "iso-dis",
 )
-"""The names of the rules, for a help that comes at once; `commands.polls.tally.RULES` are the rules."""
+"""The names of the counting rules, repeated here so that `--help` need not import `commands.polls.tally`."""
 
 _REFUSED: Final = 2
 _MOST: Final = 10**9
 
 
 def add_arguments(command: str, parser: ArgumentParser) -> None:
-    """Declares the arguments of one of `COMMANDS`."""
+    """Declare the options of `count` or `draw`."""
     if command == "count":
         _count_arguments(parser)
     else:
@@ -107,13 +107,13 @@ def _whole(typed: str) -> int:
 
 
 def run(options: Namespace) -> int:
-    """Performs one of `COMMANDS`; returns the exit code."""
+    """Run `count` or `draw`, print the result, and return the exit code."""
     from bot.app.process import write
 
     try:
         write(_count(options) if options.command == "count" else _draw(options))
-    except CommandError as refusal:
-        print(f"convenor {options.command}: {_plain(refusal.text)}", file=sys.stderr)
+    except CommandError as error:
+        print(f"convenor {options.command}: {_plain(error.text)}", file=sys.stderr)
         return _REFUSED
     return 0
 
@@ -122,7 +122,7 @@ def run(options: Namespace) -> int:
 
 
 def _count(options: Namespace) -> str:
-    """What to print. Raises `CommandError`."""
+    """Count the ballot file and return the output. Raise CommandError for invalid input."""
     from commands.polls.tally.ballot_files import read
     from commands.polls.tally.json_output import as_data
     from commands.polls.tally.methods import count, rule_named
@@ -137,25 +137,27 @@ def _count(options: Namespace) -> str:
 
 
 def _with_terms(election: BallotSet, options: Namespace) -> BallotSet:
-    """The election with the terms of the line in place of those of the file. Raises `CommandError`."""
+    """Override the file's counting options with those from the command line."""
     values: dict[str, Any] = {
         "voters": options.voters,
         "quorum": options.quorum,
         "motion": options.motion,
-        "majorities": tuple(_majority(election, typed) for typed in options.majority) or None,
+        "majorities": tuple(_majority(election, text) for text in options.majority) or None,
         "unranked_last": None if options.unranked is None else options.unranked == "last",
     }
-    for name, parameter, typed in (
+    for name, parameter, text in (
         ("default", "default", options.default),
-        ("casting", "casting-vote", options.casting_vote),
+        ("casting_vote", "casting-vote", options.casting_vote),
     ):
-        values[name] = None if typed is None else _option(election, parameter, typed)
-    terms = replace(election.terms, **{key: value for key, value in values.items() if value is not None})
-    return replace(election, seats=options.seats or election.seats, terms=terms)
+        values[name] = None if text is None else _option(election, parameter, text)
+    count_options = replace(
+        election.terms, **{key: value for key, value in values.items() if value is not None}
+    )
+    return replace(election, seats=options.seats or election.seats, terms=count_options)
 
 
 def _option(election: BallotSet, parameter: str, typed: str) -> int:
-    """An option by its name, or by its number from 1."""
+    """Return the index of an option that is given by name, or by its number from 1."""
     if typed in election.options:
         return election.options.index(typed)
     if typed.isascii() and typed.isdigit() and len(typed) < 5 and 1 <= int(typed) <= len(election.options):
@@ -170,11 +172,11 @@ def _option(election: BallotSet, parameter: str, typed: str) -> int:
     )
 
 
-def _majority(election: BallotSet, typed: str) -> tuple[int, Fraction]:
-    """`Option=3:1`, or `Option=3`."""
+def _majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
+    """Parse `Option=3:1` or `Option=3` into the option's index and its ratio."""
     from bot.models.charter_values import parse_ratio
 
-    name, _, ratio = typed.rpartition("=")
+    name, _, ratio = argument.rpartition("=")
     option = _option(election, "majority", name.strip())
     try:
         return option, parse_ratio(ratio if ":" in ratio else f"{ratio}:1")
@@ -188,7 +190,7 @@ def _majority(election: BallotSet, typed: str) -> tuple[int, Fraction]:
 
 
 def _draw(options: Namespace) -> str:
-    """What to print. Raises `CommandError`."""
+    """Perform the draw and return the output. Raise CommandError for invalid input."""
     from bot.models.random_draw import MOST, bits_needed, draw, key_of, read_pool
 
     names = None if options.pool is None else read_pool(_text(options.pool))
@@ -212,7 +214,7 @@ def _drawn(
 ) -> tuple[Block, ...]:
     from bot.blocks import FieldList, Paragraph, Table
 
-    head = (Text("Pick"), Text("Number"), *((Text("Name"),) if names else ()))
+    headings = (Text("Pick"), Text("Number"), *((Text("Name"),) if names else ()))
     rows = tuple(
         (
             Text("{pick}", pick=pick.index),
@@ -223,7 +225,7 @@ def _drawn(
     )
     return (
         FieldList(((Text("Pool"), Text("{size}", size=size)), (Text("Key"), Text("{key}", key=Code(key))))),
-        Table(head, rows),
+        Table(headings, rows),
         Paragraph(
             Plural(
                 "The sources should hold at least {n} bit of chance together (RFC 3797, section 3.3).",
@@ -234,28 +236,28 @@ def _drawn(
     )
 
 
-# What they share
+# Helpers
 
 
 def _text(file: str) -> str:
-    """Raises `CommandError`."""
+    """Read a file of limited size, or standard input for "-". Raise CommandError if that fails."""
     from commands.polls.tally.ballot_files import LARGEST, decode
 
     try:
         if file == "-":
             return decode(sys.stdin.buffer.read(LARGEST + 1))
-        with Path(file).open("rb") as opened:
-            return decode(opened.read(LARGEST + 1))
-    except (OSError, ValueError) as unreadable:
-        why = unreadable.strerror if isinstance(unreadable, OSError) else None
+        with Path(file).open("rb") as stream:
+            return decode(stream.read(LARGEST + 1))
+    except (OSError, ValueError) as error:
+        reason = error.strerror if isinstance(error, OSError) else None
         raise invalid_argument(
             "file",
             Text(
                 "{file} cannot be read ({why}). Give the path of a file that you may read.",
                 file=file[:200],
-                why=why or str(unreadable),
+                why=reason or str(error),
             ),
-        ) from unreadable
+        ) from error
 
 
 def _json(data: dict[str, Any]) -> str:
@@ -263,15 +265,15 @@ def _json(data: dict[str, Any]) -> str:
 
 
 def _page(blocks: Sequence[Block]) -> str:
-    """The blocks as a page, long lines folded."""
+    """Render blocks as plain text, with long lines wrapped."""
     from bot.app.process import language
     from bot.models.interactions import UserLocale
     from bot.rendering.plain_text import render_plain_text
     from bot.rendering.text_width import WIDTH, display_width, wrap_lines
 
     lines = render_plain_text(blocks, UserLocale(language())).split("\n")
-    folded = (wrap_lines(line, WIDTH) if display_width(line) > WIDTH else [line] for line in lines)
-    return "\n".join(part for parts in folded for part in parts) + "\n"
+    wrapped = (wrap_lines(line, WIDTH) if display_width(line) > WIDTH else [line] for line in lines)
+    return "\n".join(part for parts in wrapped for part in parts) + "\n"
 
 
 def _plain(words: LazyText) -> str:

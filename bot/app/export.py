@@ -1,5 +1,4 @@
-"""`convenor export`: writes the calendar of a group to a file. It reads beside a Convenor that runs on the
-same database."""
+"""`convenor export`: writes a group's calendar to a file. It only reads, so it works beside a running instance."""
 
 from __future__ import annotations
 
@@ -19,16 +18,16 @@ ABOUT: Final = "a group's calendar as an .ics file: deadlines, turns and due act
 SUFFIX: Final = ".ics"
 _ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _NAMED: Final = 10
-"""The most groups that an error names."""
+"""The number of groups that an error message lists."""
 
 
 class NoGroup(Exception):
-    """There is no such group, or several. `str()` names the groups."""
+    """The database is missing, or the name matches no group or several. The message lists the candidates."""
 
 
 @frozen
 class Exported:
-    """A file to write."""
+    """A group's calendar as the content of an iCalendar file."""
 
     group: str
     count: int
@@ -36,12 +35,18 @@ class Exported:
 
 
 def add_arguments(parser: ArgumentParser) -> None:
+    """Declare the options of the command."""
     parser.add_argument("group", metavar="GROUP", help="its name, or its key where several have one name")
     parser.add_argument("--out", required=True, metavar="FILE.ics", help="the file to write")
 
 
 def export(url: str, name: str) -> Exported:
-    """The calendar of the group. Raises NoGroup, StorageError."""
+    """Render the calendar of the group with the given name or key.
+
+    Raises:
+        GroupLookupError: The database is missing, or the name does not identify one group.
+        StorageError: The database cannot be read.
+    """
     import asyncio
 
     from bot.app.plugins import load_capabilities
@@ -65,11 +70,11 @@ def _look(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]:
     from bot.app.plugins import all_features
     from storage.groups import groups
 
-    called = groups.called(tx, name)
+    candidates = groups.called(tx, name)
     # A closed group counts only if no other has the name.
-    matches = [each for each in called if each.stage != "closed"] or called
+    matches = [group for group in candidates if group.stage != "closed"] or candidates
     if len(matches) > 1:
-        keys = ", ".join(each.key for each in matches)
+        keys = ", ".join(group.key for group in matches)
         raise NoGroup(f"Several groups are called “{name}”. Give the key of the one you mean: {keys}.")
     if not matches:
         names = ", ".join(groups.names(tx, _NAMED)) or "none"

@@ -1,4 +1,4 @@
-"""`convenor check --handover`: the page for the next operator, with all that this installation knows filled in."""
+"""`convenor check --handover`: a page for the next operator, filled in with the details of this installation."""
 
 from __future__ import annotations
 
@@ -23,34 +23,32 @@ _EMPTY_ROW = re.compile(r"<td>([^<]+)</td>\n<td></td>")
 
 
 def page(settings: Settings, database: Database, findings: Sequence[CheckResult], now: datetime) -> str:
-    """One HTML file that needs no other. It has no password and no key."""
+    """Render the handover guide as a self-contained HTML file. It contains no passwords or keys."""
     facts = _facts(settings, database, findings, now)
 
-    def filled(row: re.Match[str]) -> str:
+    def fill_row(row: re.Match[str]) -> str:
         return f"<td>{row[1]}</td>\n<td>{'<br>'.join(map(escape, facts.get(row[1], '').splitlines()))}</td>"
 
-    frame, text = (
-        PageLayout(settings.operator or ""),
-        (guides.FOLDER / "guides" / "handover.md").read_text("utf-8"),
-    )
-    html = guides.Guides(frame).page(text, f"{guides.ROOT}/guides/handover").decode()
+    layout = PageLayout(settings.operator or "")
+    text = (guides.FOLDER / "guides" / "handover.md").read_text("utf-8")
+    html = guides.Guides(layout).page(text, f"{guides.ROOT}/guides/handover").decode()
     html = re.sub(
         r'<link rel="stylesheet" href="/help/[^>]*>',
         lambda _: f"<style>{guides.SHEET.decode()}</style>",
         html,
     )
-    whole = HttpResponse(200, _EMPTY_ROW.sub(filled, html).encode())
-    return frame.alone(whole, settings.web_url or "", "handover.html").body.decode()
+    response = HttpResponse(200, _EMPTY_ROW.sub(fill_row, html).encode())
+    return layout.alone(response, settings.web_url or "", "handover.html").body.decode()
 
 
 def _facts(
     settings: Settings, database: Database, findings: Sequence[CheckResult], now: datetime
 ) -> Mapping[str, str]:
-    """By the first cell of their row in the guide."""
-    wrong = [f"{each.about}: {each.found}. {each.mend}" for each in findings if each.mend]
-    unsure = [f"{each.about}: {each.found}" for each in findings if each.unsure]
+    """Return the values for the guide's table, keyed by the first cell of their row."""
+    problems = [f"{result.about}: {result.found}. {result.mend}" for result in findings if result.mend]
+    warnings = [f"{result.about}: {result.found}" for result in findings if result.unsure]
     coordinators = health.coordinators(database)
-    alone = [name for name, number in coordinators if number < 2]
+    single_coordinator_groups = [name for name, number in coordinators if number < 2]
     return {
         "Filled in on": f"{now:%Y-%m-%d %H:%M} UTC, by Convenor {__version__}",
         "Who runs it": settings.operator or "Nobody is named. Set CONVENOR_OPERATOR.",
@@ -65,14 +63,14 @@ def _facts(
         if settings.alert_url
         else "Nobody.",
         "Groups": f"{len(coordinators):,}",
-        "Groups that need a second coordinator": "\n".join(alone) or "None.",
-        "What is wrong now": "\n".join(wrong) or "Nothing.",
-        "What a person has to look at": "\n".join(unsure) or "Nothing.",
+        "Groups that need a second coordinator": "\n".join(single_coordinator_groups) or "None.",
+        "What is wrong now": "\n".join(problems) or "Nothing.",
+        "What a person has to look at": "\n".join(warnings) or "Nothing.",
     }
 
 
 def _account(url: SecretStr | None) -> str:
-    """Host and user, without the password."""
+    """Return the host and the user name of a URL, without the password."""
     if url is None:
         return "None."
     parts = urlsplit(url.get_secret_value())

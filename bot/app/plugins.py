@@ -1,4 +1,4 @@
-"""Features and platforms of other packages, found by their entry points. docs/guides/extending.md explains them."""
+"""Discovery of features and platforms in other packages, by entry point (see docs/guides/extending.md)."""
 
 from __future__ import annotations
 
@@ -20,26 +20,31 @@ if TYPE_CHECKING:
 
     MakePlatform = Callable[[Settings, Mapping[str, CommandSignature], Clock], Platform[UnitOfWork]]
 
-FEATURES, PLATFORMS = "convenor.features", "convenor.platforms"
+FEATURES = "convenor.features"
+PLATFORMS = "convenor.platforms"
 OUR_PLATFORMS = ("console", "discord", "slack", "web", "webhook")
 
 
 def installed(group: str) -> list[EntryPoint]:
-    """By name. Nothing is imported yet."""
-    return sorted(entry_points(group=group), key=lambda each: each.name)
+    """List the installed entry points of a group, sorted by name, without importing them."""
+    return sorted(entry_points(group=group), key=lambda entry: entry.name)
 
 
 @cache
 def all_features() -> tuple[Feature[UnitOfWork], ...]:
-    """Ours, then those of other packages. Raises SettingsError if one cannot be loaded, or claims a name that is
-    taken."""
+    """Load the built-in features, followed by those of plugins.
+
+    Raises:
+        SettingsError: A plugin cannot be loaded, or uses a name that is taken.
+    """
     from bot.framework.feature import Feature
     from bot.framework.registry import Registry
     from commands import FEATURES as OURS
 
     features = OURS
     for entry in installed(FEATURES):
-        _must_be_free(entry, entry.name, features)  # Else its tables may clash first, in obscure words.
+        # Check before importing: clashing tables would give an obscure error.
+        _must_be_free(entry, entry.name, features)
         feature = _load(entry)
         if not isinstance(feature, Feature):
             raise _unusable(entry, f"{entry.value} is no Feature")
@@ -47,20 +52,24 @@ def all_features() -> tuple[Feature[UnitOfWork], ...]:
         features = (*features, feature)
         try:
             Registry(features)
-        except ValueError as taken:
-            raise _unusable(entry, str(taken)) from taken
+        except ValueError as error:
+            raise _unusable(entry, str(error)) from error
     return features
 
 
 def _must_be_free(entry: EntryPoint, name: str, features: tuple[Feature[UnitOfWork], ...]) -> None:
-    if any(each.name == name for each in features):
+    if any(feature.name == name for feature in features):
         raise _unusable(entry, f"there is a feature {name!r} already, so this one needs another name")
 
 
 def outside_platforms(
     settings: Settings, commands: Mapping[str, CommandSignature], clock: Clock
 ) -> Iterator[Platform[UnitOfWork]]:
-    """Those of other packages. Raises SettingsError if one cannot be loaded, or has a wrong name."""
+    """Build the platforms that plugins provide.
+
+    Raises:
+        SettingsError: A plugin cannot be loaded, or its platform's name differs from that of its entry point.
+    """
     for entry in installed(PLATFORMS):
         make = _load_platform(entry)
         platform = make(settings, commands, clock)
@@ -104,8 +113,8 @@ def _load_platform(entry: EntryPoint) -> MakePlatform:
 def _load(entry: EntryPoint) -> Any:
     try:
         return entry.load()
-    except Exception as fault:
-        raise _unusable(entry, f"{entry.value} cannot be loaded ({type(fault).__name__}: {fault})") from fault
+    except Exception as error:
+        raise _unusable(entry, f"{entry.value} cannot be loaded ({type(error).__name__}: {error})") from error
 
 
 def _unusable(entry: EntryPoint, why: str) -> SettingsError:

@@ -1,4 +1,4 @@
-"""The process: its output, its log, its folder and its signals."""
+"""Process-level concerns: standard streams, logging, the state directory and signals."""
 
 from __future__ import annotations
 
@@ -15,59 +15,64 @@ if TYPE_CHECKING:
 
 
 DELIVERY_LOGGERS = ("bot.jobs", "storage.account.delivery_log")
-"""The loggers whose INFO lines record timers, notifications and messages."""
+"""The loggers whose INFO lines record jobs, notifications and messages."""
 
 
 class Ended(Exception):
-    """A signal asked us to end."""
+    """The process received SIGTERM or SIGHUP."""
 
     def __init__(self, number: int) -> None:
         self.number = number
 
 
 class Unwritable(Exception):
-    """The output cannot be written. `str()` says why."""
+    """Standard output cannot be written. The message says why."""
 
 
 def settle_streams() -> None:
-    """Writes UTF-8 in each locale. Replaces closed streams."""
+    """Make the output streams use UTF-8 in any locale, and replace closed streams with the null device."""
     from io import TextIOWrapper
 
-    void = Path(os.devnull)
-    sys.stdin = sys.stdin or void.open(encoding="utf-8")
-    sys.stdout = sys.stdout or void.open("w", encoding="utf-8")
-    sys.stderr = sys.stderr or void.open("w", encoding="utf-8")
+    null_device = Path(os.devnull)
+    sys.stdin = sys.stdin or null_device.open(encoding="utf-8")
+    sys.stdout = sys.stdout or null_device.open("w", encoding="utf-8")
+    sys.stderr = sys.stderr or null_device.open("w", encoding="utf-8")
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")
 
 
 def write(text: str) -> None:
-    """Writes at once, since other programs may read along. Raises BrokenPipeError, Unwritable."""
+    """Write to standard output and flush it, because another program may be reading.
+
+    Raises:
+        BrokenPipeError: The reader has closed the pipe.
+        OutputError: Writing failed for another reason.
+    """
     try:
         sys.stdout.write(text)
         sys.stdout.flush()
     except BrokenPipeError:
         raise
-    except OSError as fault:
-        raise Unwritable(f"The output cannot be written: {fault.strerror}.") from fault
+    except OSError as error:
+        raise Unwritable(f"The output cannot be written: {error.strerror}.") from error
 
 
 def give_up_output() -> None:
-    """Nobody reads our output any more. Throws the rest away."""
+    """Redirect standard output to the null device, so that flushing it at exit cannot fail again."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
 
 def language() -> str:
-    """The language that the terminal is set to."""
+    """Return the language code from the locale environment variables, or "en" if they name none."""
     variables = ("LC_ALL", "LC_MESSAGES", "LANG")
-    written = next((value for name in variables if (value := os.environ.get(name))), "")
-    code = written.partition(".")[0].partition("_")[0]
+    setting = next((value for name in variables if (value := os.environ.get(name))), "")
+    code = setting.partition(".")[0].partition("_")[0]
     return "en" if code in ("", "C", "POSIX") else code
 
 
 def state_folder() -> Path | None:
-    """The folder for our log. None: there can be none."""
+    """Create and return the XDG state directory for the log file, or return None if that is impossible."""
     with suppress(OSError, RuntimeError):
         home = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state"
         folder = Path(home) / "convenor"
@@ -82,7 +87,7 @@ def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) ->
     Args:
         verbose: Log INFO lines of all modules and libraries.
         file: Log there instead, because the terminal is in use.
-        deliveries: Log an INFO line for each timer, notification and new message.
+        deliveries: Log an INFO line for each job, notification and new message.
     """
     import logging
 
@@ -90,11 +95,11 @@ def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) ->
     if file is not None:
         with suppress(OSError):
             file.touch(0o600)
-            file.chmod(0o600)  # It may be older than this rule.
+            file.chmod(0o600)  # An existing log file may have wider permissions.
             handler = logging.FileHandler(file, encoding="utf-8")
-    form = "%(asctime)s %(levelname)s %(name)s %(action)s: %(message)s"
+    line_format = "%(asctime)s %(levelname)s %(name)s %(action)s: %(message)s"
     handler.addFilter(seldom())
-    handler.setFormatter(logging.Formatter(form, defaults={"action": "-"}))
+    handler.setFormatter(logging.Formatter(line_format, defaults={"action": "-"}))
     logging.basicConfig(level=logging.INFO if verbose else logging.WARNING, handlers=[handler])
     # APScheduler reports every run, and warns whenever a job outlasts its interval. Both are normal here.
     logging.getLogger("apscheduler").setLevel(logging.ERROR)
@@ -104,48 +109,56 @@ def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) ->
 
 
 def seldom() -> Callable[[logging.LogRecord], bool]:
-    """Lets the same line through five times a minute, so a flood cannot fill the disk. Delivery lines all pass."""
+    """Build a log filter that passes each message five times a minute, so that a flood cannot fill the disk.
+
+    Delivery lines are never dropped.
+    """
     seen: dict[object, tuple[float, int]] = {}
 
-    def lets_through(record: logging.LogRecord) -> bool:
+    def should_log(record: logging.LogRecord) -> bool:
         if record.levelname == "INFO" and record.name.startswith(DELIVERY_LOGGERS):
             return True
         line = (record.name, record.msg)
-        since, often = seen.get(line, (record.created, 0))
+        since, count = seen.get(line, (record.created, 0))
         if record.created - since >= 60:
-            if often > 5:
-                record.msg, record.args = f"{record.getMessage()} ({often - 5} more like this before)", None
-            since, often = record.created, 0
+            if count > 5:
+                record.msg, record.args = f"{record.getMessage()} ({count - 5} more like this before)", None
+            since, count = record.created, 0
         if len(seen) > 1000:
             seen.clear()
-        seen[line] = since, often + 1
-        return often < 5
+        seen[line] = since, count + 1
+        return count < 5
 
-    return lets_through
+    return should_log
 
 
 def run_to_the_end(work: Coroutine[Any, Any, None]) -> None:
-    """Runs `work`. A signal cancels it, and it can clean up. Raises Ended, KeyboardInterrupt."""
+    """Run a coroutine to completion. A signal cancels it and lets it clean up.
+
+    Raises:
+        TerminatedError: SIGTERM or SIGHUP was received.
+        KeyboardInterrupt: SIGINT was received.
+    """
     import asyncio
 
-    ended: list[int] = []
+    received: list[int] = []
 
-    async def whole() -> None:
+    async def run_with_handlers() -> None:
         loop, task = asyncio.get_running_loop(), asyncio.current_task()
         assert task is not None
 
-        def end(number: int) -> None:
-            if not ended:
+        def on_signal(number: int) -> None:
+            if not received:
                 task.cancel()
-            ended.append(number)
+            received.append(number)
 
         for number in (signal.SIGTERM, signal.SIGHUP):
-            loop.add_signal_handler(number, end, number)
+            loop.add_signal_handler(number, on_signal, number)
         await work
 
     try:
-        asyncio.run(whole())
+        asyncio.run(run_with_handlers())
     except asyncio.CancelledError:
-        if ended:
-            raise Ended(ended[0]) from None
+        if received:
+            raise Ended(received[0]) from None
         raise

@@ -1,4 +1,4 @@
-"""`convenor restore`: goes on from a copy of the database, so that no old vote decides and no result changes unseen."""
+"""`convenor restore`: resumes from a backup, so that no stale vote decides and no result changes unnoticed."""
 
 from __future__ import annotations
 
@@ -29,14 +29,15 @@ if TYPE_CHECKING:
 
 
 class NoCopy(Exception):
-    """There is none, or it is the database that people used last. `str()` says what to do."""
+    """The database is missing, or is the live one rather than a backup. The message says what to do."""
 
 
 @frozen
 class Restored:
-    """What people did `since` then is lost."""
+    """The summary of a restore."""
 
     since: datetime
+    """The time of the backup. Everything that happened later is lost."""
     groups: int
     revoked_tokens: int
 
@@ -45,8 +46,19 @@ _HERE = ChannelRef("clock", "", "@clock")
 
 
 async def restore(url: str, since: datetime | None, clock: OffsetClock | VirtualClock) -> Restored:
-    """`since`: when the copy was made, where we cannot see it. If we die meanwhile, it can be begun again. Raises
-    NoCopy, StorageError."""
+    """Make a backup the live database: revoke access, reopen voting and notify each group.
+
+    An interrupted restore can be run again.
+
+    Args:
+        url: The URL of the database, which the backup has replaced.
+        since: When the backup was made. None reads that from the database.
+        clock: A clock that can be moved forward to the time of the backup.
+
+    Raises:
+        NotABackupError: The database is missing, or is not recognised as a backup and `since` is None.
+        StorageError: The database cannot be opened.
+    """
     path = Database(url).path
     if path is not None and not path.exists():
         raise NoCopy(f"There is no database at {path}. Put the backup there first.")
@@ -58,7 +70,8 @@ async def restore(url: str, since: datetime | None, clock: OffsetClock | Virtual
                 "This database is no copy, as far as Convenor can see. If it is one, say from when:"
                 " convenor restore --since 2026-12-01T14:00Z"
             )
-        now = clock.now()  # Before the clock moves: `since` may lie ahead, and new links have to work.
+        # Read the time before moving the clock: `since` may be in the future, and new links must work.
+        now = clock.now()
         clock.move_to(max(since, last_moment(app.database) or since))
         restore_check.begin(app.database, since)
         revoked_tokens = await app.store.write(lambda tx: _revoke_access(tx, now))
@@ -78,19 +91,19 @@ def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
 
 
 async def _go_on(app: App, since: datetime) -> int:
-    """Returns the number of groups."""
+    """Restore and notify all groups, and return their number."""
     await app.start()
     await app.store.write(lambda tx: outbox.doubt_unposted(tx, app.clock.now()))
-    every = await app.store.read(groups.ids)
-    for group_id in every:
+    group_ids = await app.store.read(groups.ids)
+    for group_id in group_ids:
         await app.store.write(partial(_restore_group, app, group_id, since), long=True)
-    # What was due meanwhile is done, and nobody is told: they were, or they read the one message below.
+    # Run overdue jobs but drop their messages: people have had them, or get the one notice below.
     await app.scheduler.run_pending()
     await app.store.write(lambda tx: outbox.drop_due(tx, app.clock.now()), long=True)
     await app.store.write(lambda tx: delivery_log.drop_unqueued(tx, app.clock.now()), long=True)
-    for group_id in every:
+    for group_id in group_ids:
         await app.store.write(partial(_tell_group, app, group_id), long=True)
-    return len(every)
+    return len(group_ids)
 
 
 def _restore_group(app: App, group_id: int, since: datetime, tx: UnitOfWork) -> None:

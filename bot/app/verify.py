@@ -1,5 +1,4 @@
-"""`convenor verify`: checks a record that somebody downloaded, and compares it with what they kept. It needs no
-database, and asks no server."""
+"""`convenor verify`: checks a downloaded audit log against a saved hash or file, without a database or server."""
 
 from __future__ import annotations
 
@@ -23,18 +22,19 @@ A file alone cannot show whether it was changed. Compare it with what you kept:
 
 
 class Unfit(Exception):
-    """The fingerprint is not whole. `str()` says what to do."""
+    """The value of `--seen` is not a complete hash. The message says what is needed."""
 
 
 @frozen
 class Verdict:
-    """What to say, and whether all is as it was."""
+    """The text to print, and whether no change to the audit log was found."""
 
     text: str
     unchanged: bool
 
 
 def add_arguments(parser: ArgumentParser) -> None:
+    """Declare the options of the command."""
     parser.description = f"{parser.description}\n{EXAMPLES.rstrip()}"
     parser.add_argument("file", metavar="FILE", help="the record, as it was downloaded")
     parser.add_argument("older", metavar="OLDER", nargs="?", help="an older file of the same record")
@@ -42,19 +42,30 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 
 def verify(text: str, older: str | None, seen: str | None, now: datetime) -> Verdict:
-    """Raises `published.NoRecord` for a file that is none, and Unfit."""
+    """Check an audit log file, and compare it with what the user saved earlier.
+
+    Args:
+        text: The content of the file.
+        older: The content of an earlier download, if any.
+        seen: A saved hash, if any.
+        now: The current time, which decides whether dates show their year.
+
+    Raises:
+        InvalidAuditFileError: A file is not an audit log.
+        IncompleteHashError: `seen` is not a complete hash.
+    """
     from bot.models import audit_export
 
-    kept = audit_export.read_fingerprint(seen) if seen is not None else None
-    if seen is not None and kept is None:
+    checkpoint = audit_export.read_fingerprint(seen) if seen is not None else None
+    if seen is not None and checkpoint is None:
         raise Unfit("--seen needs all 64 signs of a fingerprint, or its link: fewer could be forged.")
     try:
-        record = audit_export.read(text)
-        same = [audit_export.find_seen(record, kept)] if kept is not None else []
-        same += [audit_export.compare(record, audit_export.read(older))] if older is not None else []
-    except audit_export.Changed as changed:
-        return Verdict(f"Changed: {changed}.", False)
-    return Verdict(_unchanged(record, max(same), now) if same else _alone(record), True)
+        log = audit_export.read(text)
+        unchanged_counts = [audit_export.find_seen(log, checkpoint)] if checkpoint is not None else []
+        unchanged_counts += [audit_export.compare(log, audit_export.read(older))] if older is not None else []
+    except audit_export.Changed as error:
+        return Verdict(f"Changed: {error}.", False)
+    return Verdict(_unchanged(log, max(unchanged_counts), now) if unchanged_counts else _alone(log), True)
 
 
 def _unchanged(record: PublishedRecord, count: int, now: datetime) -> str:

@@ -1,31 +1,34 @@
-"""Moments as people type them, in every language of `words`.
+"""Date parsing, recurrence rules and time zones.
 
-The clock, the zone and the language come in as arguments. What is common in two ways is :class:`AmbiguousDateError`, and names
-both. What cannot be read is :class:`Unreadable`. Capitals, accents and commas do not matter, nor do kind words around a
-moment. A phrase is read completely or not at all, and typos are not corrected.
+The parser reads natural-language dates in every input language. The current time, the time zone and the
+language are passed as arguments. A phrase with two common meanings raises `AmbiguousDateError`, which lists
+both, and an unreadable phrase raises `DateParseError`. Case, accents, commas and polite words are ignored.
+A phrase is parsed completely or not at all, and typos are not corrected.
 
-What the words mean (each line is tested):
+The rules, each of which is tested:
 
-- **What ends** is the end of what was said, **what begins** its beginning (:class:`Purpose`). A day: 23:59 or 09:00.
-  Morning 12:00 or 09:00, afternoon 18:00 or 14:00, evening and tonight 23:59 or 18:00, end of day 23:59 or 17:00. Noon
-  is 12:00 and close of business 17:00, always.
-- **"friday" is the coming one.** We ask where two days are common: today's own weekday; "next friday" while this week
+- **A period** resolves to its end or its beginning, depending on `DayBoundary`. A day is 23:59 or 09:00,
+  morning 12:00 or 09:00, afternoon 18:00 or 14:00, evening and tonight 23:59 or 18:00, and end of day 23:59
+  or 17:00. Noon is always 12:00, and close of business 17:00.
+- **"friday"** is the coming Friday. These are ambiguous: today's weekday; "next friday" while this week
   still has one; "next week", "next month" and "end of week" as a deadline; 01/02/2027 in English.
-- **A date without a year** is the next time it comes. Today counts, even when its hour has passed. Then
-  the moment is in the past, and the caller says so.
-- **An hour without a day** is the next time it comes, strictly after now.
-- **A bare hour** from 1 to 6 is in the afternoon ("tomorrow at 3"); 7 is asked about. With minutes ("9:30"), a leading
-  zero or an "h" it is on the 24-hour clock, but "5:30" and "5h" are asked about. A part of the day decides: "9 in the
-  evening".
-- **"Before friday"** ends with Thursday. "After the weekend" is Monday.
-- **Midnight belongs to two days**: "friday midnight" is asked about; "friday 24:00" is the end of Friday.
-- **Days, weeks, months and years from now** keep the hour, also when clocks change. A month after 31 January is the
-  last of February. Hours, minutes and seconds are elapsed time. Working days are Monday to Friday.
-- **"17h" alone** is a time of day or a length of time. "2h" and "48h" are lengths.
-- **A zone** may end any phrase, or follow its hour. Letters such as EST are asked about where they are the time of two
-  places, or of the other half of the year.
-- **An hour that clocks skip** is the first moment after it. If an hour comes twice, a deadline is the second one.
-- **Years** are 1970 to 9999, without the last day: it could not be shown in every zone.
+- **A date without a year** is its next occurrence. Today counts even if the time has passed; the result is
+  then in the past, and the caller reports that.
+- **A time without a date** is its next occurrence, strictly after now.
+- **A bare hour** from 1 to 6 is in the afternoon ("tomorrow at 3"), and 7 is ambiguous. Minutes ("9:30"), a
+  leading zero or an "h" select the 24-hour clock, but "5:30" and "5h" are ambiguous. A part of the day
+  settles it: "9 in the evening".
+- **"before friday"** is the end of Thursday, and "after the weekend" is Monday.
+- **Midnight** belongs to two days: "friday midnight" is ambiguous, and "friday 24:00" is the end of Friday.
+- **Offsets in days, weeks, months and years** keep the time of day across daylight saving changes. A month
+  after 31 January is the last day of February. Hours, minutes and seconds are elapsed time. Working days
+  exclude the weekend of the time zone's country.
+- **"17h" alone** is a time of day or a duration. "2h" and "48h" are durations.
+- **A time zone** may end any phrase or follow its time. An abbreviation such as EST is ambiguous if it
+  refers to two places, or to the other half of the year.
+- **A time skipped by daylight saving** resolves to the first instant after the gap. If a time occurs twice,
+  a deadline is the second occurrence.
+- **Years** range from 1970 to 9999. The very last day is excluded because not every time zone can display it.
 """
 
 from bot.dates.parser import parse_datetime

@@ -1,6 +1,6 @@
-"""Which day is meant: "next fri", "12 dec", "last fri of month", "end month", in terms of the grammar.
+"""Resolution of the day in a phrase of grammar terms: "next fri", "12 dec", "last fri of month", "end month".
 
-The parts of a phrase have the names of the groups in `DAYS`. Where people differ, several days come back.
+The parts of a phrase are keyed by the group names in `DAY_PATTERNS`. An ambiguous phrase gives several days.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ DAYS: Final = (
     rf"(?P<month>{MONTH}) (?:the )?#?(?P<day>\d\d?){_NO_HOUR}{_YEAR}",
     rf"(?:(?P<in_month>in|by|at) (?!... (?:the )?#?\d))?(?P<month>{MONTH})(?: (?P<year>\d{{4}}))?",
     rf"(?P<nth>#[1-5]|last) (?P<of>{WEEKDAY}|day|workday)",
-    rf"(?P<nth>#\d\d?) (?P<of>{WEEKDAY}) (?:of|in)",  # there is no sixth one
+    rf"(?P<nth>#\d\d?) (?P<of>{WEEKDAY}) (?:of|in)",  # Matched so that "sixth monday" is rejected.
     rf"q(?P<quarter>[1-4]){_LONG_YEAR}",
     rf"#(?P<semester>[12]) semester{_LONG_YEAR}",
     rf"(?P<weekof>weekof)(?= (?:the )?(?:#?\d|{MONTH} (?:the )?#?\d))",  # "the week of march 8"
@@ -34,11 +34,14 @@ DAYS: Final = (
     r"(?P<named>yesterday|today|tomorrow|overmorrow)",
     r"easter (?P<easter>-?\d+)",
     r"(?P<named>this)(?= (?:morning|afternoon|evening|noon)\b)",
-    rf"(?P<nearest>{WEEKDAY} (?:before|from))(?= (?:the )?(?:#\d|\d\d? (?:of )?{MONTH}|{MONTH}|easter))",
+    (
+        rf"(?P<nearest>{WEEKDAY} (?:before|from))"
+        rf"(?= (?:the )?(?:#\d|\d\d? (?:of )?{MONTH}|{MONTH}|easter))"
+    ),
     rf"(?:(?P<which>this|next|coming) )?(?P<weekday>{WEEKDAY})",
     rf"week (?P<week>\d\d?){_LONG_YEAR}",
     r"(?:(?P<turn>next) )(?P<period>workday)",
-    r"(?P<until>by) (?:the )?(?P<period>weekend)",  # with it or before it
+    r"(?P<until>by) (?:the )?(?P<period>weekend)",  # May include or exclude the weekend.
     r"(?:(?P<turn>this|next|coming|afternext) )?(?P<period>weekend|week|month|quarter|semester|year)",
     rf"(?:(?P<edge>begin|mid|end) (?:of )?|in )(?P<year>20\d\d)(?! {UNIT}\b)",
     r"(?P<edge>begin|mid|end)",
@@ -55,7 +58,7 @@ _WEDNESDAY, _SUNDAY = 2, 6
 
 
 class Days:
-    """The days that the parts of one phrase may mean, seen from `today`."""
+    """A resolver for the calendar days that the parts of one phrase can mean, relative to `today`."""
 
     def __init__(
         self,
@@ -74,11 +77,14 @@ class Days:
             del self._given["period"]
 
     def all(self) -> tuple[date, ...]:
-        """Each once; none where no day is named, or one that the calendar does not have."""
+        """List the distinct candidate days. There are none if the phrase names no day, or an invalid one."""
         return tuple(dict.fromkeys(self._days()))
 
     def is_missing(self) -> bool:
-        """Whether it is a date that no calendar has: "30 february", "31/11". But "50/50" is no date."""
+        """Return whether the phrase is a date that does not exist, such as "30 february" or "31/11".
+
+        Numbers that do not resemble a date, such as "50/50", do not count.
+        """
         numbers = [int(number) for number in re.findall(r"\d+", self._given.get("figures", ""))]
         is_date = min(numbers, default=0) in range(1, 13) and not any(31 < number < 100 for number in numbers)
         match sorted(self._given.keys() - {"weekday", "year"}):
@@ -87,54 +93,54 @@ class Days:
         return False
 
     def _days(self) -> Iterator[date]:
-        given = self._given
-        whole = given.keys() & _WHOLES or given.keys() & {"year"}
-        match sorted(given.keys() - {"which", "turn", "year", "within", "in_month", "until"}):
-            case _ if given.keys() & {"earlier", "weekof", "nearest"}:
+        parts = self._given
+        periods = parts.keys() & _WHOLES or parts.keys() & {"year"}
+        match sorted(parts.keys() - {"which", "turn", "year", "within", "in_month", "until"}):
+            case _ if parts.keys() & {"earlier", "weekof", "nearest"}:
                 yield from self._beside_another()
             case ["named"]:
-                yield self._today + timedelta(_NAMED[given["named"]])
+                yield self._today + timedelta(_NAMED[parts["named"]])
             case ["easter"]:
-                yield self._from_easter(timedelta(int(given["easter"])))
+                yield self._from_easter(timedelta(int(parts["easter"])))
             case ["weekday"]:
-                yield from self._weekday(given.get("which"))
+                yield from self._weekday(parts.get("which"))
             case ["figures"] | ["day", "month"] | ["day"]:
                 yield from self._dates()
             case ["named", "weekday"]:
-                named = self._today + timedelta(_NAMED[given["named"]])
+                named = self._today + timedelta(_NAMED[parts["named"]])
                 # Said on a Tuesday, "monday tomorrow" may mean either.
                 yield from (named,) if named.weekday() == self._number() else (self._coming(), named)
             case ["figures", "weekday"] | ["day", "month", "weekday"] | ["day", "weekday"]:
                 yield from self._agreed(tuple(self._dates()))
-            case ["period", "weekday"] if given["period"] == "week":
-                if "turn" in given:
-                    yield self._begin(_TURNS[given["turn"]]) + timedelta((self._number() - self._first) % 7)
+            case ["period", "weekday"] if parts["period"] == "week":
+                if "turn" in parts:
+                    yield self._begin(_TURNS[parts["turn"]]) + timedelta((self._number() - self._first) % 7)
                 else:  # "friday week"
                     yield self._coming() + timedelta(7)
-            case ["day", "period"] if given["period"] == "month":
-                yield from self._in_month(_TURNS[given.get("turn")], int(given["day"]))
+            case ["day", "period"] if parts["period"] == "month":
+                yield from self._in_month(_TURNS[parts.get("turn")], int(parts["day"]))
             case ["month", "nth", "of"] | ["nth", "of", "period" | "quarter" | "semester"]:
                 yield from self._nth()
-            case ["month"] if not given.keys() & {"in_month", "year"}:
-                return  # "May" is more often no month at all.
-            case names if len(whole) == 1 and set(names) - {"edge"} == whole - {"year"}:
+            case ["month"] if not parts.keys() & {"in_month", "year"}:
+                return  # On its own, "May" is usually not a month.
+            case names if len(periods) == 1 and set(names) - {"edge"} == periods - {"year"}:
                 yield from self._whole()
             case ["week", "weekday"]:
-                mondays = tuple(self._week_of_year(int(given["week"])))[:1]
+                mondays = tuple(self._week_of_year(int(parts["week"])))[:1]
                 yield from (monday + timedelta(self._number()) for monday in mondays)
             case ["week"]:
-                yield from self._week_of_year(int(given["week"]))
+                yield from self._week_of_year(int(parts["week"]))
             case _:
-                if "span" in given:
+                if "span" in parts:
                     yield from self._after_span()
 
-    # A weekday
+    # Weekdays
 
     def _number(self) -> int:
         return WEEKDAYS.index(self._given["weekday"])
 
     def _coming(self) -> date:
-        """The next such weekday, today included."""
+        """Return the next occurrence of the named weekday, which may be today."""
         return self._today + timedelta((self._number() - self._today.weekday()) % 7)
 
     def _weekday(self, which: str | None) -> Iterator[date]:
@@ -142,25 +148,25 @@ class Days:
         is_today = coming == self._today
         if not is_today or which in (None, "this"):
             yield coming
-        # "Next friday" is the one of next week to some, and today's own weekday may be a week away.
+        # "Next friday" can mean that of next week, and today's weekday can mean a week from today.
         this_week = (self._number() - self._first) % 7 > (self._today.weekday() - self._first) % 7
         if (is_today and which != "this") or (which == "next" and this_week):
             yield coming + timedelta(7)
 
     def _begin(self, weeks: int) -> date:
-        """The first working day of this week, or of one so many weeks later."""
+        """Return the first working day of the week that is `weeks` after the current one."""
         return self._today + timedelta(7 * weeks - (self._today.weekday() - self._first) % 7)
 
-    # A date
+    # Dates
 
     def _dates(self) -> Iterator[date]:
-        given = self._given
-        if "figures" in given:
-            yield from self._in_figures(given["figures"])
-        elif "month" in given:
-            yield from self._next_date(MONTHS.index(given["month"]) + 1, int(given["day"]), _year(given))
+        parts = self._given
+        if "figures" in parts:
+            yield from self._in_figures(parts["figures"])
+        elif "month" in parts:
+            yield from self._next_date(MONTHS.index(parts["month"]) + 1, int(parts["day"]), _year(parts))
         else:
-            yield from self._next_day(int(given["day"]))
+            yield from self._next_day(int(parts["day"]))
 
     def _in_figures(self, figures: str) -> Iterator[date]:
         if figures.isdigit():
@@ -182,13 +188,13 @@ class Days:
             yield from day_first or month_first
 
     def _next_date(self, month: int, day: int, year: int | None) -> Iterator[date]:
-        """That date. Without a year it is the next time that it comes."""
+        """Yield the date if it exists. Without a year, it is the next occurrence."""
         if year is None:
             year = self._today.year + ((month, day) < (self._today.month, self._today.day))
         yield from _day_of(year, month, day)
 
     def _next_day(self, day: int) -> Iterator[date]:
-        """ "The 15th": the next one, or both where that is today or this month is too short."""
+        """Yield the next "15th", or two candidates if that is today or this month is too short."""
         if day >= self._today.day:
             this_month = self._in_month(0, day)
             yield from this_month or self._in_month(0, -1 if 28 < day <= 31 else 0)
@@ -197,17 +203,17 @@ class Days:
         yield from self._in_month(1, day)
 
     def _agreed(self, dates: tuple[date, ...]) -> Iterator[date]:
-        """The date that is such a weekday; where none is, the date and the nearest such weekday."""
-        fitting = [day for day in dates if day.weekday() == self._number()]
-        if fitting or not dates:
-            yield from fitting[:1]
+        """Yield the first date on the named weekday, or else the nearest such weekday and the first date."""
+        matching = [day for day in dates if day.weekday() == self._number()]
+        if matching or not dates:
+            yield from matching[:1]
             return
         behind = (dates[0].weekday() - self._number()) % 7
         yield dates[0] - timedelta(behind) if behind < 4 else dates[0] + timedelta(7 - behind)
         yield dates[0]
 
     def _from_easter(self, later: timedelta) -> date:
-        """The next day that is so long after Easter."""
+        """Return the next day that is `offset` after Easter Sunday."""
         from dateutil.easter import easter
 
         this_year = easter(self._today.year) + later
@@ -220,61 +226,61 @@ class Days:
         return _day_of(first.year, first.month, day)
 
     def _named_days(self) -> tuple[date, date]:
-        """The first and the last day of the month, quarter or year that is named."""
-        given, today = self._given, self._today
-        named = next((name for name in ("month", "quarter", "semester") if name in given), None)
+        """Return the first and last day of the named month, quarter, half-year or year."""
+        parts, today = self._given, self._today
+        named = next((name for name in ("month", "quarter", "semester") if name in parts), None)
         if named:
             length = _SPANS[named]
-            month = MONTHS.index(given["month"]) if named == "month" else (int(given[named]) - 1) * length
-            year = _year(given) or today.year + (month + length < today.month)
-            begins = year * 12 + month
-        elif "year" in given:
-            length, begins = 12, int(given["year"]) * 12
+            month = MONTHS.index(parts["month"]) if named == "month" else (int(parts[named]) - 1) * length
+            year = _year(parts) or today.year + (month + length < today.month)
+            first_month = year * 12 + month
+        elif "year" in parts:
+            length, first_month = 12, int(parts["year"]) * 12
         else:
-            length = _SPANS[given["period"]]
-            begins = (_month(today) // length + _TURNS[given.get("turn")]) * length
-        return _first_of(begins), _first_of(begins + length) - timedelta(1)
+            length = _SPANS[parts["period"]]
+            first_month = (_month(today) // length + _TURNS[parts.get("turn")]) * length
+        return _first_of(first_month), _first_of(first_month + length) - timedelta(1)
 
     def _nth(self) -> Iterator[date]:
-        given = self._given
-        if given.get("period", "month") not in _SPANS:
+        parts = self._given
+        if parts.get("period", "month") not in _SPANS:
             return
         first, last = self._named_days()
         days = [first + timedelta(ahead) for ahead in range((last - first).days + 1)]
-        if given["of"] in WEEKDAYS:
-            days = [day for day in days if day.weekday() == WEEKDAYS.index(given["of"])]
-        elif given["of"] == "workday":
+        if parts["of"] in WEEKDAYS:
+            days = [day for day in days if day.weekday() == WEEKDAYS.index(parts["of"])]
+        elif parts["of"] == "workday":
             days = [day for day in days if day.weekday() not in self._weekend]
-        place = len(days) if given["nth"] == "last" else int(given["nth"][1:])
-        chosen = days[place - 1 : place]
-        if chosen and chosen[0] < self._today and "month" in given and "year" not in given:
-            given["year"] = str(first.year + 1)
+        position = len(days) if parts["nth"] == "last" else int(parts["nth"][1:])
+        chosen = days[position - 1 : position]
+        if chosen and chosen[0] < self._today and "month" in parts and "year" not in parts:
+            parts["year"] = str(first.year + 1)
             yield from self._nth()
             return
         yield from chosen
 
     def _whole(self) -> Iterator[date]:
-        """The days that a whole week, month or year may mean. For what ends it is the last day, else the first."""
-        given = self._given
-        edge = given.get("edge")
-        match given.get("period"):
+        """Yield the days that a week, month or year can stand for: its end for a deadline, or its start."""
+        parts = self._given
+        edge = parts.get("edge")
+        match parts.get("period"):
             case "workday":
                 yield spans("1 workday")[0].after(self._today, self._weekend)
             case "week":
-                yield from self._week(_TURNS[given.get("turn")], edge)
+                yield from self._week(_TURNS[parts.get("turn")], edge)
             case "weekend":
                 weekend = self._begin(1) - timedelta(1 if self._ends or edge == "end" else len(self._weekend))
-                if "until" in given and self._ends:  # it may be before or after it
+                if "until" in parts and self._ends:  # "By the weekend" can mean before it or at its end.
                     yield weekend - timedelta(len(self._weekend))
-                yield from (weekend, weekend + timedelta(7)) if given.get("turn") == "next" else (weekend,)
+                yield from (weekend, weekend + timedelta(7)) if parts.get("turn") == "next" else (weekend,)
             case _:
                 first, last = self._named_days()
                 if edge == "mid":
                     yield first.replace(day=15) if first.month == last.month else first + (last - first) // 2
                     return
-                if given.get("in_month") == "by" and self._ends:  # "by april" may be before it
+                if parts.get("in_month") == "by" and self._ends:  # "By april" can also mean before April.
                     yield first - timedelta(1)
-                is_now = first <= self._today and "month" not in given
+                is_now = first <= self._today and "month" not in parts
                 if edge == "begin" or (edge is None and not (self._ends and is_now)):
                     yield first
                 if edge == "end" or (edge is None and self._ends):
@@ -304,17 +310,17 @@ class Days:
         if self._ends:
             yield monday + timedelta(_SUNDAY)
 
-    # Beside another day
+    # Days relative to another day
 
     def _beside_another(self) -> Iterator[date]:
-        """So long before a day, the week in which it lies, or the nearest friday."""
-        given = dict(self._given)
-        earlier, nearest = given.pop("earlier", None), given.pop("nearest", "").split()
-        given.pop("weekof", None)
-        for day in self._others(given):
+        """Resolve "2 days before X", "the week of X" and "the friday before X"."""
+        parts = dict(self._given)
+        earlier, nearest = parts.pop("earlier", None), parts.pop("nearest", "").split()
+        parts.pop("weekof", None)
+        for day in self._others(parts):
             if earlier:
                 yield from (
-                    length.before(day, self._weekend) for length in spans(earlier) if not length.seconds
+                    offset.before(day, self._weekend) for offset in spans(earlier) if not offset.seconds
                 )
             elif nearest:
                 later = WEEKDAYS.index(nearest[0]) - day.weekday()
@@ -324,35 +330,34 @@ class Days:
                 yield from (monday, monday + timedelta(_SUNDAY)) if self._ends else (monday,)
 
     def _after_span(self) -> Iterator[date]:
-        given = dict(self._given)
+        parts = dict(self._given)
         rest = {
             name: text
-            for name, text in given.items()
+            for name, text in parts.items()
             if name not in ("span", "within", "hence", "whole_days")
         }
-        lengths = spans(given["span"])
+        offsets = spans(parts["span"])
         if not rest:
-            if given.get("hence") != "from":
+            if parts.get("hence") != "from":
                 yield from (
-                    length.after(self._today, self._weekend) for length in lengths if not length.seconds
+                    offset.after(self._today, self._weekend) for offset in offsets if not offset.seconds
                 )
             return
-        for length in lengths:
-            if length.seconds:
+        for offset in offsets:
+            if offset.seconds:
                 return
-            then = length.after(self._today, self._weekend)
-            if rest.keys() == {"day"} and length.months:
-                yield from _day_of(then.year, then.month, int(rest["day"]))
+            target = offset.after(self._today, self._weekend)
+            if rest.keys() == {"day"} and offset.months:
+                yield from _day_of(target.year, target.month, int(rest["day"]))
             elif rest.keys() == {"weekday"}:
-                # "Friday in two weeks" is the one of that week, or two weeks after the coming one.
-                if "within" in given:
-                    yield then + timedelta(self._number() - then.weekday())
-                yield length.after(self._coming(), self._weekend)
-            elif given.get("hence") == "from" or rest.keys() == {"named"}:  # "a week tomorrow"
-                yield from (length.after(day, self._weekend) for day in self._others(rest))
+                # "Friday in two weeks" is either in that week, or two weeks after the coming Friday.
+                if "within" in parts:
+                    yield target + timedelta(self._number() - target.weekday())
+                yield offset.after(self._coming(), self._weekend)
+            elif parts.get("hence") == "from" or rest.keys() == {"named"}:  # "a week tomorrow"
+                yield from (offset.after(day, self._weekend) for day in self._others(rest))
 
     def _others(self, given: Mapping[str, str]) -> tuple[date, ...]:
-        """The days of another phrase."""
         return Days(given, self._today, ends=self._ends, language=self._language, weekend=self._weekend).all()
 
 
@@ -362,7 +367,7 @@ def _year(given: Mapping[str, str]) -> int | None:
 
 
 def _month(day: date) -> int:
-    """Its month, counted from the year 0."""
+    """Return the number of months from January of the year 0 to the month of a day."""
     return day.year * 12 + day.month - 1
 
 
@@ -371,7 +376,7 @@ def _first_of(month: int) -> date:
 
 
 def _day_of(year: int, month: int, day: int) -> tuple[date, ...]:
-    """That day of the month (-1: its last). Empty if the month has no such day."""
+    """Return a tuple of that date, or an empty one if it does not exist. Day -1 is the month's last."""
     if not 1970 <= year <= 9999 or not 1 <= month <= 12:
         return ()
     length = monthrange(year, month)[1]
@@ -380,5 +385,5 @@ def _day_of(year: int, month: int, day: int) -> tuple[date, ...]:
 
 
 def _first_workday(weekend: frozenset[int]) -> int:
-    """The weekday on which people begin to work."""
+    """Return the first weekday after the weekend, where Monday is 0."""
     return next(day % 7 for day in range(7, 14) if day % 7 not in weekend and (day - 1) % 7 in weekend)

@@ -1,20 +1,23 @@
-"""The vocabulary of moments: for each language, the ways in which people write each term of the grammar.
+"""Keyword tables that map each language's date words to the terms of the date grammar.
 
-The grammar (`phrases`, `repetitions`) knows only the terms. To teach it an English spelling, add it here. Other
-languages have theirs in `typed.toml` (`vocabulary`). Spellings are in small letters, and may have several words. The
-words of the term "" mean nothing, and those of "vague" make a phrase unreadable.
+The grammar (`parser`, `recurrence_parser`) only sees terms. Add English spellings here, and those of other
+languages to their `typed.toml`. Spellings are lower case and may have several words. Spellings of the term
+"" are ignored, and those of "vague" make a phrase unparseable.
 """
 
 from __future__ import annotations
-
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection
+from collections.abc import Iterator
+from collections.abc import Mapping
 from functools import cache
 from types import MappingProxyType
 from typing import Final
-
 from bot.frozen import frozen
-from bot.i18n.catalog import SOURCE_LANGUAGE, fold_text
-from bot.i18n.input_words import get_input_languages, vocabulary, with_same
+from bot.i18n.catalog import SOURCE_LANGUAGE
+from bot.i18n.catalog import fold_text
+from bot.i18n.input_words import get_input_languages
+from bot.i18n.input_words import vocabulary
+from bot.i18n.input_words import with_same
 
 WEEKDAYS: Final = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
@@ -79,7 +82,7 @@ ENGLISH: Final = {
     "25 dec": "christmas day, xmas day, christmas, xmas",
     "26 dec": "boxing day",
     "31 dec": "new year's eve, new years eve, nye",
-    # Which one
+    # Qualifiers
     "this": "this, over this",
     "next": "next, nxt",
     "coming": "coming, upcoming, this coming, this upcoming",
@@ -95,7 +98,7 @@ ENGLISH: Final = {
     "end month": "eom",
     "end quarter": "eoq",
     "end year": "eoy",
-    # Lengths of time
+    # Durations
     "sec": "seconds, secs, sec, s",
     "min": "minutes, minute, mins, min, m",
     "hour": "hours, hour, hrs, hr, more hours, more hour, extra hours, hours longer, hour longer",
@@ -121,7 +124,7 @@ ENGLISH: Final = {
     "6 month": "half a year, half year",
     "1": "a, an, one, another",
     "2": "two, a cpl of, a couple of, a couple, couple of, couple",
-    # Hours
+    # Times of day
     "am": "am",
     "pm": "pm, p",
     "oclock": "o'clock, oclock, o clock, uhr",
@@ -145,7 +148,7 @@ ENGLISH: Final = {
     "sametime": "same time, the same time, this time",
     "eod": "end of day, end of the day, eod",
     "cob": "cob, eob, close of business, end of business, close of play, end of play",
-    # How often
+    # Recurrences
     "every": "every, each, every single, once a, once per, once every, once each, once in",
     "every other": "alternate, every alternate, alternating",
     "other": "other",
@@ -175,14 +178,14 @@ ENGLISH_ANSWERS: Final = {
     "ty, if possible, ideally, remind me, deadline, deadline is, due date, ok, only, "
     "actually",
     "at": "like",
-    "tomorrow": "tom",  # Elsewhere it is more likely a name.
+    "tomorrow": "tom",  # In free text, "tom" is more likely a name.
     "cob": "close, closing time",
     "noon": "lunch, at lunch",
     "afternoon": "after lunch, aft",
     "evening": "eve, after work",
     "morning": "morn",
 }
-"""What means a time, or nothing, only where a moment was asked for. Elsewhere it may belong to a text."""
+"""Additional spellings that apply only where a date is expected. In free text they are ordinary words."""
 ENGLISH_NUMBERS: Final = (
     "one, two, three, four, five, six, seven, eight, nine, ten, eleven, twelve, thirteen, fourteen, "
     "fifteen, sixteen, seventeen, eighteen, nineteen"
@@ -207,59 +210,62 @@ _SWITCHES: Final = (
     "dashes_are_hours",
     "short_hours",
 )
+"""Boolean keys of the `[grammar]` table in `typed.toml`. Each is also a field of `KeywordTable`."""
 
 
 @frozen
 class KeywordTable:
-    """How people write moments in one language."""
+    """The date keywords and grammar options of one language."""
 
     spellings: Mapping[str, str]
-    """What each spelling means, in terms of the grammar."""
+    """The grammar terms for each normalised spelling."""
     answers: Mapping[str, str]
-    """The same where a moment was asked for. There, more words can mean nothing else."""
+    """`spellings`, plus the words that are accepted only where a date is expected."""
     ordinals: frozenset[str]
-    """What follows the figures of "15th"."""
+    """The suffixes of ordinal numbers, such as the "th" of "15th"."""
     since: Mapping[str, str]
-    """Words before the moment at which something begins, and what is left of them."""
+    """Prefixes that introduce a start date ("starting on"), each with the text that replaces it."""
     before_zone: frozenset[str]
-    """What may stand between an hour and the place whose clocks show it."""
+    """Words that may come between a time and the name of its time zone."""
     repeats: frozenset[str]
-    """Words with which a rhythm may begin where it could be a text as well."""
+    """Words that mark the beginning of a recurrence in free text."""
     longest: int
-    """Words of the longest spelling."""
+    """The number of words in the longest spelling."""
     apart: Mapping[str, str]
-    """Patterns at which words are parted first, where no blanks stand between them."""
+    """Patterns and their replacements, applied before words are segmented in a script without spaces."""
     adjectives_follow: bool = False
-    """People say "friday next" for "next friday"."""
+    """Whether "next friday" is written "friday next"."""
     month_first: bool = False
-    """Some write 12/31 and others 31/12. Elsewhere the day is first."""
+    """Whether both 12/31 and 31/12 are common. Otherwise the day comes first."""
     month_leads: bool = False
-    """12/5 is 5 December."""
+    """Whether the month always comes first, so that 12/5 is 5 December."""
     before_follows: bool = False
-    """People say "friday before" for "before friday"."""
+    """Whether "before friday" is written "friday before"."""
     before_may_include: bool = False
-    """"Before friday" may include Friday, so it is asked."""
+    """Whether "before friday" may include Friday, which makes it ambiguous."""
     next_is_of_next_week: bool = False
-    """"Next friday" is never the coming one."""
+    """Whether "next friday" always means the Friday of next week."""
     dots_are_dates: bool = False
-    """01.06 is the first of June, and no hour."""
+    """Whether 01.06 is 1 June rather than a time."""
     dashes_are_hours: bool = False
-    """Behind a word, 14-30 is half past two."""
+    """Whether 14-30 after a word means 14:30."""
     short_hours: bool = False
-    """"15h" is a time of day. Elsewhere it may be a length, too."""
+    """Whether "15h" is always a time of day. Otherwise it may also be a duration."""
     prefixes: str = ""
-    """Words of one letter that are written together with the next one."""
+    """One-letter words that are written joined to the next word."""
     no_blanks: bool = False
+    """Whether the script has no spaces between words."""
     bare_hours: bool = False
-    """"Monday 9" has an hour. Elsewhere a word or letter marks it."""
+    """Whether the number in "monday 9" is an hour. Otherwise an hour needs a marker such as "h"."""
 
 
 @cache
 def get_keywords(language: str) -> KeywordTable:
+    """Return the keyword table of a language, building it on first use."""
     if language == SOURCE_LANGUAGE:
         return _english()
-    given = vocabulary(language).table
-    dates, grammar = given.get("dates", {}), given.get("grammar", {})
+    table = vocabulary(language).table
+    dates, grammar = table.get("dates", {}), table.get("grammar", {})
     spellings = (
         _numbers(
             grammar.get("numbers", ""),
@@ -268,13 +274,13 @@ def get_keywords(language: str) -> KeywordTable:
             long_tens=_plain_words(grammar.get("long_tens", "")),
         )
         | _mondays(dates)
-        | _spellings({term: ways for term, ways in dates.items() if isinstance(ways, str)})
+        | _spellings({term: listed for term, listed in dates.items() if isinstance(listed, str)})
     )
     answers = spellings | _spellings(dates.get("asked", {}))
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        longest=max((len(spelt.split()) for spelt in answers), default=0),
+        longest=max((len(spelling.split()) for spelling in answers), default=0),
         ordinals=_plain_words(grammar.get("ordinals", "")),
         since={plain(words): left for words, left in grammar.get("since", {}).items()},
         before_zone=_plain_words(grammar.get("before_zone", "")),
@@ -288,7 +294,7 @@ def get_keywords(language: str) -> KeywordTable:
 def _english() -> KeywordTable:
     ordinals = _numbers(ENGLISH_ORDINALS, "20 twenty, 30 thirty")
     spellings = (
-        {spelt: f"#{number}" for spelt, number in ordinals.items()}
+        {spelling: f"#{number}" for spelling, number in ordinals.items()}
         | _numbers(ENGLISH_NUMBERS, ENGLISH_TENS)
         | _mondays(ENGLISH)
         | _spellings(ENGLISH)
@@ -297,7 +303,7 @@ def _english() -> KeywordTable:
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        longest=max(len(spelt.split()) for spelt in answers),
+        longest=max(len(spelling.split()) for spelling in answers),
         ordinals=frozenset(("st", "nd", "rd", "th")),
         since=dict.fromkeys(ENGLISH_SINCE.split(", "), ""),
         before_zone=frozenset(("in",)),
@@ -309,7 +315,7 @@ def _english() -> KeywordTable:
 
 
 def plain(spelt: str) -> str:
-    """As `tokenizer.fold` leaves what people type: without accents, apostrophes and hyphens."""
+    """Normalise a keyword for lookup: lower case, without accents, apostrophes or hyphens."""
     return " ".join(fold_text(spelt).replace("'", " ").replace("-", " ").split())
 
 
@@ -318,28 +324,35 @@ def _plain_words(listed: str) -> frozenset[str]:
 
 
 def _numbers(small: str, tens: str, *, joint: str = "", long_tens: Collection[str] = ()) -> dict[str, str]:
-    """Numbers in words. `small` has those from 1 to 19. `joint` may stand before the last word, as in "vingt et un".
-    `long_tens` go on to 19, as "soixante" does."""
+    """Map spelled-out numbers to their digits.
+
+    Args:
+        units: The words for 1 to 19, separated by commas.
+        tens: The tens with their values, as in "20 twenty, 30 thirty".
+        conjunction: A word that may precede the unit, as in "vingt et un".
+        long_tens: Tens that combine with 1 to 19, as "soixante" does.
+    """
     words = [plain(word) for word in small.split(", ") if word]
     numbers = {word: str(number) for number, word in enumerate(words, 1)}
-    for figures, _, ten in (plain(each).partition(" ") for each in tens.split(", ") if each):
-        numbers[ten] = figures
-        for more, word in enumerate(words if ten in long_tens else words[:9], 1):
-            numbers[f"{ten} {word}"] = numbers[f"{ten} {joint} {word}"] = str(int(figures) + more)
+    for digits, _, ten in (plain(entry).partition(" ") for entry in tens.split(", ") if entry):
+        numbers[ten] = digits
+        for unit, word in enumerate(words if ten in long_tens else words[:9], 1):
+            numbers[f"{ten} {word}"] = numbers[f"{ten} {joint} {word}"] = str(int(digits) + unit)
     return numbers
 
 
 def usual(*terms: str) -> Iterator[tuple[str, ...]]:
-    """The first way to write each term, in each language in which we read and that has them all."""
+    """Yield the first spelling of each term, once for each input language that has all the terms."""
     for language in get_input_languages():
-        ways_of = ENGLISH if language == SOURCE_LANGUAGE else vocabulary(language).table.get("dates", {})
-        if all(term in ways_of for term in terms):
-            yield tuple(ways_of[term].partition(",")[0] for term in terms)
+        table = ENGLISH if language == SOURCE_LANGUAGE else vocabulary(language).table.get("dates", {})
+        if all(term in table for term in terms):
+            yield tuple(table[term].partition(",")[0] for term in terms)
 
 
 def _spellings(ways_of: Mapping[str, str]) -> dict[str, str]:
-    return {plain(spelt): term for term, ways in ways_of.items() for spelt in ways.split(", ")}
+    return {plain(spelling): term for term, listed in ways_of.items() for spelling in listed.split(", ")}
 
 
 def _mondays(ways_of: Mapping[str, str]) -> dict[str, str]:
+    """Map plural weekdays to recurrences: "mondays" to "every mon"."""
     return {f"{plain(ways_of[day].partition(',')[0])}s": f"every {day}" for day in WEEKDAYS if day in ways_of}

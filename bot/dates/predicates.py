@@ -1,4 +1,4 @@
-"""Is a phrase a date, or does it say how often?"""
+"""Predicates that recognise dates and recurrences in free text."""
 
 from __future__ import annotations
 
@@ -18,42 +18,42 @@ from bot.dates.tokenizer import WEEKDAY, fold
 from bot.i18n.input_words import cache_per_language, compile_localized, get_input_languages, keyword_set
 
 ANY_DAY: Final = datetime(2026, 1, 1, tzinfo=UTC)
-"""Whether a phrase is a date is the same on all days."""
+"""An arbitrary current time. Whether a phrase is a date does not depend on the day."""
 _FIRSTS: Final = tuple(datetime(2026, month, 1, tzinfo=UTC) for month in (1, 2, 4, 5, 6, 8, 9))
-"""A first day of a month for each day of the week."""
+"""Seven first days of a month, one for each day of the week."""
 _NUMBERED: Final = r"(?:{the} |on )?([^\W\d]{3,9}) \d{1,2}(?!\S)"
-"""There is a "monday 7" in some months only."""
+"""A phrase such as "monday 7", which is a valid date in some months only."""
 REPEATS: Final = keyword_set("every each hourly daily weekly monthly")
-"""How a rhythm begins: others are not looked at."""
+"""Words that can begin a recurrence."""
 _EACH: Final = keyword_set("every each")
 _THROUGH: Final = keyword_set("to through until")
 SINCE: Final = keyword_set("from since starting")
+"""Words that introduce a start date."""
 UNTIL: Final = keyword_set("to until till til by before")
-"""Words before a moment: where it begins, or ends."""
+"""Words that introduce an end date."""
 BOUNDS: Final = SINCE | UNTIL
 OF: Final = keyword_set("of")
-"""A date behind them belongs to the text: `the minutes of friday`, `la réunion de lundi`."""
+"""Words after which a date is part of the text: "the minutes of friday", "la réunion de lundi"."""
 
 CHINESE: Final = "[\u3400-\u9fff]"
-"""A sign of a script without blanks between words."""
+"""A pattern for a character of a script that has no spaces between words."""
 ABOUT: Final = frozenset(("of", "about"))
-"""What begins so is no date by itself: `remind me about the friday call`."""
+"""Words that introduce a subject and never a date: "remind me about the friday call"."""
 _NO_END: Final = BOUNDS | {"about"}
 _LONGEST_NUMBERED: Final = 4
-"""Words behind the number of a day, among which it has to be said that it comes again."""
+"""How many words after a leading day number are searched for a recurrence word."""
 _OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE}){{or}}"
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
 _WEEKS: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY}"
 _LONGEST_LIST: Final = 10
-"""Words of such a rhythm."""
+"""The exclusive limit on the words of a phrase such as "2nd and 4th tuesday"."""
 _MIN_SIMILARITY: Final = 0.8
 _LONGEST: Final = 100
-"""Letters of a phrase that may be a date."""
 
 
 @cache_per_language(4096)
 def is_date(phrase: str) -> bool:
-    """Whether all of it is a moment, also one that has to be asked about, or `either` of two."""
+    """Return whether a whole phrase is a date, even an ambiguous or invalid one, or a choice of two."""
     if len(phrase) < 2 or phrase.isdecimal() or phrase.rpartition(" ")[2].casefold() in _NO_END:
         return False
     if phrase.partition(" ")[0].casefold() in ABOUT:
@@ -64,50 +64,54 @@ def is_date(phrase: str) -> bool:
 
 
 def either(phrase: str) -> tuple[str, ...]:
-    """The two moments of `16 or 17 December`, each with the words that they share. Empty for all other phrases."""
+    """Split "16 or 17 December" into two complete dates. Any other phrase gives an empty tuple."""
     parts = compile_localized(_OR).split(phrase) if len(phrase) <= _LONGEST else ()
     if len(parts) != 2 or not all(map(str.strip, parts)) or _is_read(phrase, ANY_DAY):
         return ()
     (*before, first), (second, *after) = map(str.split, parts)
-    ways = [tuple(parts)]
+    splits = [tuple(parts)]
     if (first[0] + second[0]).isdecimal() or (is_date(first) and is_date(second)):
         if first[-1].isdecimal() and re.fullmatch(r"(?i)[\d:.]+[ap]m", second):
             first += second[-2:]  # `2 or 3pm`
         is_weekday = any(
-            get_keywords(each).spellings.get(fold(word)) in WEEKDAYS
+            get_keywords(language).spellings.get(fold(word)) in WEEKDAYS
             for word in before[-1:]
-            for each in get_input_languages()
+            for language in get_input_languages()
         )
-        leads = ([*before, "at"], before) if is_weekday else (before,)  # `friday 10 or 11` are hours.
-        ways[:0] = [tuple(" ".join((*lead, one, *after)) for one in (first, second)) for lead in leads]
-    return next((way for way in ways if all(map(is_date, way))), ())
+        # In "friday 10 or 11", the numbers are hours.
+        prefixes = ([*before, "at"], before) if is_weekday else (before,)
+        splits[:0] = [
+            tuple(" ".join((*prefix, word, *after)) for word in (first, second)) for prefix in prefixes
+        ]
+    return next((split for split in splits if all(map(is_date, split))), ())
 
 
 def resembles_date_word(word: str) -> bool:
     """Return whether a word may be part of a date: a term such as "in", or a typo such as "tomorow"."""
-    word, tables = fold(word), [get_keywords(each).spellings for each in get_input_languages()]
-    words = (spelt for spellings in tables for spelt, term in spellings.items() if term.isalpha())
+    word, tables = fold(word), [get_keywords(language).spellings for language in get_input_languages()]
+    words = (spelling for spellings in tables for spelling, term in spellings.items() if term.isalpha())
     return any(spellings.get(word, "").isalpha() for spellings in tables) or bool(
-        get_close_matches(word, [spelt for spelt in words if len(spelt) > 3], 1, _MIN_SIMILARITY)
+        get_close_matches(word, [spelling for spelling in words if len(spelling) > 3], 1, _MIN_SIMILARITY)
     )
 
 
 def is_number(word: str) -> bool:
     """Return whether a word is a whole number, in digits or spelled out."""
     return word.isdecimal() or any(
-        get_keywords(each).spellings.get(fold(word), "").isdecimal() for each in get_input_languages()
+        get_keywords(language).spellings.get(fold(word), "").isdecimal() for language in get_input_languages()
     )
 
 
 def lacks_day(phrase: str) -> bool:
-    """Whether it is a time of day that fits every day: `15:00`, `3pm UTC`, `the afternoon`, but not `2h`."""
-    if any(re.fullmatch(_FEW_HOURS, each) for each in in_units(phrase)):
+    """Return whether a phrase is a time without a day: "15:00" or "the afternoon", but not "2h"."""
+    if any(re.fullmatch(_FEW_HOURS, terms) for terms in in_units(phrase)):
         return False
     for day in _FIRSTS[:2]:
         try:
             parse_datetime(f"{day:%Y-%m-%d} {phrase}", now=ANY_DAY, zone="UTC", is_expected=False)
-        except AmbiguousDateError as ambiguous:  # Two hours, or a weekday that this date does not have.
-            if len({reading.at.date() for _, reading in ambiguous.readings}) > 1:
+        # Either two times, or a weekday that contradicts the sample date.
+        except AmbiguousDateError as error:
+            if len({candidate.at.date() for _, candidate in error.readings}) > 1:
                 return False
         except DateParseError:
             return False
@@ -115,7 +119,7 @@ def lacks_day(phrase: str) -> bool:
 
 
 def is_unambiguous(phrase: str) -> bool:
-    """Whether all of it is one moment."""
+    """Return whether a whole phrase is a date with exactly one meaning."""
     try:
         parse_datetime(phrase, now=ANY_DAY, zone="UTC", is_expected=False)
     except ValueError:
@@ -128,64 +132,69 @@ def _is_read(phrase: str, now: datetime) -> bool:
         return False
     try:
         parse_datetime(phrase, now=now, zone="UTC", is_expected=False)
-    except ValueError as unread:
-        # Of two days it is asked which, and of `30 february` it is said that there is none.
-        return isinstance(unread, InvalidDateError) or not isinstance(unread, DateParseError)
+    except ValueError as error:
+        # Ambiguous and invalid dates count, so that the user gets a question or a specific error.
+        return isinstance(error, InvalidDateError) or not isinstance(error, DateParseError)
     return True
 
 
 def is_recurrence(phrase: str) -> bool:
-    """Whether all of it says how often."""
+    """Return whether a whole phrase is a recurrence, even one that needs clarification."""
     words = (phrase.casefold() if phrase.isascii() else fold(phrase)).split()
     if not words or (words[1:] and words[-1] in OF) or not (_repeats(words) or _lists_weeks(phrase)):
         return False
     try:
         parse_recurrence(phrase)
-    except ValueError as unread:
-        return are_two_rhythms(phrase) or not isinstance(unread, NoRhythm)  # It is asked about.
+    except ValueError as error:
+        # An ambiguous recurrence counts, so that the user is asked.
+        return are_two_rhythms(phrase) or not isinstance(error, NoRhythm)
     return True
 
 
 def are_two_rhythms(phrase: str) -> bool:
-    """`every monday or tuesday`, `weekly or monthly`. As one value it stays whole, and is refused."""
+    """Return whether a phrase offers two recurrences: "every monday or tuesday", "weekly or monthly".
+
+    Such a phrase is kept together as one value, so that it is rejected as a whole.
+    """
     first, *others = compile_localized(_OR).split(phrase)
     return len(others) == 1 and is_recurrence(first) and is_time(others[0])
 
 
 def _lists_weeks(phrase: str) -> bool:
-    """`2nd and 4th tuesday` is every month."""
+    """Return whether a phrase is like "2nd and 4th tuesday", which implies every month."""
     is_short = 3 < phrase.count(" ") + 1 < _LONGEST_LIST
-    return is_short and any(re.match(_WEEKS, each) for each in in_units(phrase))
+    return is_short and any(re.match(_WEEKS, terms) for terms in in_units(phrase))
 
 
 def _repeats(words: Sequence[str]) -> bool:
-    """Whether a word says that something comes again: `the 15th of every month`, `weekdays`, `monday to friday`."""
-    spellings = [get_keywords(each).spellings for each in get_input_languages()]
-    begins = words[1 : 1 + _LONGEST_NUMBERED] if words[0][0].isdecimal() else words[:1]
-    begins = [*begins, *(" ".join(words[:end]) for end in (2, 3))]  # `a cada`, `de segunda a`
+    """Return whether words imply repetition: "the 15th of every month", "weekdays", "mon to fri"."""
+    spellings = [get_keywords(language).spellings for language in get_input_languages()]
+    openings = words[1 : 1 + _LONGEST_NUMBERED] if words[0][0].isdecimal() else words[:1]
+    openings = [*openings, *(" ".join(words[:end]) for end in (2, 3))]  # `a cada`, `de segunda a`
     if any(
-        word in REPEATS or word in get_keywords(each).repeats
-        for word in begins
-        for each in get_input_languages()
+        word in REPEATS or word in get_keywords(language).repeats
+        for word in openings
+        for language in get_input_languages()
     ):
         return True
     if any(word in _EACH and before in OF for before, word in pairwise(words)):
         return True
-    if any(_says_how_often(words, each) for each in spellings):
+    if any(_says_how_often(words, table) for table in spellings):
         return True
     weekdays = [
-        place for place, word in enumerate(words) if any(each.get(word) in WEEKDAYS for each in spellings)
+        index for index, word in enumerate(words) if any(table.get(word) in WEEKDAYS for table in spellings)
     ]
     return len(weekdays) == 2 and weekdays[0] < 2 and _THROUGH.has_any(words[weekdays[0] + 1 : weekdays[1]])
 
 
 def _says_how_often(words: Sequence[str], spellings: Mapping[str, str]) -> bool:
-    """`weekly`, `a diario`, `entre semana`, but not `fridays`: a text may begin so."""
+    """Return whether words begin like "weekly" or "a diario". "Fridays" may begin ordinary text."""
     terms = (spellings.get(" ".join(words[:end]), "").split() for end in (1, 2))
     if spellings.get(words[0]) == "unclear" and words[0].endswith("ly"):
-        return True  # `biweekly`: it is asked how often that is.
+        return True  # "Biweekly" counts, so that the user is asked what it means.
     return any(term == ["workday"] or (term[:1] == ["every"] and term[-1] not in WEEKDAYS) for term in terms)
 
 
 def is_time(phrase: str) -> bool:
+    """Return whether a whole phrase is a date or a recurrence."""
     return is_date(phrase) or is_recurrence(phrase)

@@ -1,8 +1,8 @@
-"""When a rule of repetition comes round, by the clocks of a zone.
+"""Recurrences and the calculation of their occurrences in a time zone.
 
-If clocks jump over a time, the first moment after it counts. If they show it twice, the first one does. What repeats by
-hours is computed in UTC. A long series costs no more than a short one: we begin shortly before the moment that is asked
-about.
+A time skipped by daylight saving resolves to the first instant after the gap, and a repeated time to its
+first occurrence. Hourly rules are computed in UTC. The search starts shortly before the requested time, so
+its cost does not grow with the age of a series.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ __all__ = [
 ]
 
 _HORIZON: Final = 100
-"""Years. Every rule that we take comes round within them."""
+"""How far ahead to search. Every accepted rule has an occurrence within this time."""
 _LAST_YEAR: Final = 9999
 _FREQS: Final[Mapping[Freq, Literal[0, 1, 2, 3]]] = {
     Freq.YEARLY: 0,
@@ -37,84 +37,100 @@ _FREQS: Final[Mapping[Freq, Literal[0, 1, 2, 3]]] = {
     Freq.WEEKLY: 2,
     Freq.DAILY: 3,
 }
-"""dateutil's numbers."""
+"""The values of dateutil's frequency constants, repeated here so that it can be imported lazily."""
 
 
 @frozen
 class Recurrence:
-    """How often, as a rule of RFC 5545: "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU;BYHOUR=14;BYMINUTE=0"."""
+    """A recurrence, stored as an RFC 5545 rule: "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU;BYHOUR=14;BYMINUTE=0"."""
 
     rule: str
 
     @property
     def parts(self) -> RRule:
-        """Raises ValueError where the text is no such rule."""
+        """The parsed rule. Raises `ParseError` if the stored text is not a supported rule."""
         return parsed(self.rule)
 
     def words(self) -> LazyText:
-        """A part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
+        """Describe the recurrence as part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
         return in_words(self.parts)
 
 
 def parse_recurrence(typed: str, zone: str = "") -> Recurrence:
-    """The rhythm that somebody typed, in plain words or as a rule. Working days are those of the country of `zone`.
+    """Parse a recurrence given in natural language or as an RFC 5545 rule.
 
-    Raises ParseError when it has two meanings or never comes round. NoRhythm is a Misread, too: nothing was understood.
+    Working days are those of the country of `timezone`.
+
+    Raises:
+        UnknownRecurrenceError: The text is not a recurrence.
+        ParseError: It is ambiguous, is not supported or would never occur.
     """
     return Recurrence(read(typed, zone).spelt())
 
 
 def find_first_occurrence(rhythm: Recurrence, zone: str, starts: datetime) -> datetime | None:
-    """The first time at or after `starts` (aware), in UTC; None beyond the calendar. A rule of every other
-    week does not skip the first one. "Every 2 hours" begins two hours later where `starts` is a full hour."""
+    """Return the first occurrence at or after `starts_at`, in UTC, or None if it is out of range.
+
+    The interval does not delay it: "every other week" begins with the coming week. An hourly rule is the
+    exception if `starts_at` falls exactly on its minute, and then begins one interval later.
+    """
     rule = rhythm.parts
     zone = rule.zone or zone
     if rule.freq is Freq.HOURLY:
-        full = starts.astimezone(UTC).replace(minute=rule.minute or 0, second=0, microsecond=0)
-        if full == starts:
-            return full + timedelta(hours=rule.interval)
-        return full if full > starts else full + timedelta(hours=1)
-    begins = to_local_date(starts, zone)
-    return _next(replace(_with_day(rule, begins), interval=1), zone, begins, starts - datetime.resolution)
+        aligned = starts.astimezone(UTC).replace(minute=rule.minute or 0, second=0, microsecond=0)
+        if aligned == starts:
+            return aligned + timedelta(hours=rule.interval)
+        return aligned if aligned > starts else aligned + timedelta(hours=1)
+    start_day = to_local_date(starts, zone)
+    return _next(
+        replace(_with_day(rule, start_day), interval=1), zone, start_day, starts - datetime.resolution
+    )
 
 
 def find_next_occurrence(rhythm: Recurrence, zone: str, after: datetime, anchor: datetime) -> datetime | None:
-    """The next time strictly after `after`, in UTC; None beyond the calendar.
+    """Return the first occurrence strictly after a given time (RFC 5545, section 3.3.10).
 
-    `anchor` is the `first` time of the series. Every other week, month or hour is counted from it.
+    Args:
+        recurrence: The rule to evaluate.
+        timezone: The time zone to use unless the rule names its own.
+        after: Exclusive lower bound, timezone-aware.
+        anchor: First occurrence of the series. Intervals are counted from it.
+
+    Returns:
+        The occurrence in UTC, or None if it is beyond the supported date range.
     """
     rule = rhythm.parts
     zone = rule.zone or zone
     if rule.freq is Freq.HOURLY:
         step = timedelta(hours=rule.interval)
         return anchor.astimezone(UTC) + max(0, (after - anchor) // step + 1) * step
-    begins, after = to_local_date(anchor, zone), max(after, anchor - datetime.resolution)
+    start_day, after = to_local_date(anchor, zone), max(after, anchor - datetime.resolution)
     return _next(
-        _with_day(rule, begins), zone, _shortly_before(rule, begins, to_local_date(after, zone)), after
+        _with_day(rule, start_day), zone, _shortly_before(rule, start_day, to_local_date(after, zone)), after
     )
 
 
 def anchor_recurrence(rhythm: Recurrence, zone: str, anchor: datetime) -> Recurrence:
-    """The rhythm with the day that it takes from its first time: "every week on Friday", not "on the same day"."""
+    """Fill in a missing day from the first occurrence: "weekly" becomes "every week on Friday"."""
     rule = rhythm.parts
     return Recurrence(_with_day(rule, to_local_date(anchor, rule.zone or zone)).spelt())
 
 
 def _next(rule: RRule, zone: str, begins: date, after: datetime) -> datetime | None:
-    """The first time after `after`, from the week, month or year of `begins` on."""
+    """Return the first occurrence after `after`, searching from the period that contains `start_day`."""
     try:
         times = (
             local_to_utc(datetime.combine(day, time(hour, minute)), zone)
             for day in _days(rule, begins)
             for hour, minute in rule.times
         )
-        return next((at for at in times if at > after), None)
-    except (OverflowError, ValueError):  # the calendar ends
+        return next((occurrence for occurrence in times if occurrence > after), None)
+    except (OverflowError, ValueError):  # The end of the supported date range.
         return None
 
 
 def _with_day(rule: RRule, anchor: date) -> RRule:
-    """The rule with the day that it takes from its first time."""
+    """Give a rule that has no day that of its anchor."""
     if not rule.lacks_day:
         return rule
     if rule.freq is Freq.WEEKLY:
@@ -125,7 +141,7 @@ def _with_day(rule: RRule, anchor: date) -> RRule:
 
 
 def _begin(rule: RRule, day: date) -> date:
-    """The first day of the week, month or year that this day lies in."""
+    """Return the first day of the week, month or year that contains a day, by the rule's frequency."""
     match rule.freq:
         case Freq.WEEKLY:
             return day - timedelta(day.weekday())
@@ -138,19 +154,19 @@ def _begin(rule: RRule, day: date) -> date:
 
 
 def _shortly_before(rule: RRule, anchor: date, day: date) -> date:
-    """A day of the series that is one or two intervals before `day`, and not before `anchor`."""
-    begin = _begin(rule, anchor)
+    """Return a day one or two whole intervals before `day`, but not before `anchor`."""
+    period_start = _begin(rule, anchor)
     if rule.freq in (Freq.DAILY, Freq.WEEKLY):
         days = rule.interval * (7 if rule.freq is Freq.WEEKLY else 1)
-        return max(anchor, begin + timedelta(max(0, (day - begin).days // days - 1) * days))
+        return max(anchor, period_start + timedelta(max(0, (day - period_start).days // days - 1) * days))
     months = rule.interval * (12 if rule.freq is Freq.YEARLY else 1)
-    passed = (day.year - begin.year) * 12 + day.month - begin.month
-    years, month = divmod(begin.month - 1 + max(0, passed // months - 1) * months, 12)
-    return max(anchor, date(begin.year + years, month + 1, 1))
+    elapsed_months = (day.year - period_start.year) * 12 + day.month - period_start.month
+    years, month = divmod(period_start.month - 1 + max(0, elapsed_months // months - 1) * months, 12)
+    return max(anchor, date(period_start.year + years, month + 1, 1))
 
 
 def _days(rule: RRule, begins: date) -> Iterator[date]:
-    """The days on which it comes round, from the week, month or year of `begins` on."""
+    """Yield the days that match a rule, from the period that contains `start_day` onwards."""
     from dateutil import rrule
 
     start = datetime.combine(_begin(rule, begins), time())

@@ -1,17 +1,20 @@
-"""How often, as people type it, in every language of `words`.
+"""The parser for natural-language recurrences in the input languages.
+
+It accepts phrases such as:
 
 - "daily", "every day at 9:00 and 17:00", "weekdays 9:00", "mon to fri 9:00", "every morning", "tous les jours à 9h"
 - "every day except sunday", "MWF 9am"
 - "every tuesday 14:00", "tuesdays and thursdays", "every other tuesday", "un mardi sur deux"
 - "every 2 weeks on mon and thu at 10:00", "toutes les deux semaines le lundi"
 - "first monday of the month 15:00", "last friday of every 3 months", "le premier lundi du mois"
-- "monthly on the 31st" (the last day where a month is shorter), "the 1st and 15th of every month"
+- "monthly on the 31st" (the last day of shorter months), "the 1st and 15th of every month"
 - "every 3 months", "yearly on 1 march", "first monday of march", "tous les ans le 1er mars"
-- "every friday 17:00 UTC": by the clocks of that place
-- "hourly", "every 6 hours"; and a rule of RFC 5545 ("FREQ=WEEKLY;INTERVAL=2;BYDAY=TU")
+- "every friday 17:00 UTC", which follows the named time zone
+- "hourly", "every 6 hours", or an RFC 5545 rule ("FREQ=WEEKLY;INTERVAL=2;BYDAY=TU")
 
-Without a time of day it is 09:00. A week, month or year without a day comes back on the day of its first time.
-Nothing is guessed: "every second tuesday" is every other week, or the second one of each month.
+The default time is 09:00. A weekly, monthly or yearly rule without a day repeats on the day of its first
+occurrence. Ambiguity is an error: "every second tuesday" can mean every other week, or the second Tuesday
+of each month.
 """
 
 from __future__ import annotations
@@ -35,7 +38,7 @@ from bot.i18n.input_words import get_input_languages
 
 
 class NoRhythm(ParseError):
-    """What was typed is no rhythm, as far as can be told."""
+    """Text that is not recognised as a recurrence at all."""
 
 
 _RULE: Final = r"(?i)\s*(rrule:)?\s*[a-z]+\s*="
@@ -75,7 +78,7 @@ _PATTERNS: Final = (
     rf"(?P<unit>{_UNIT})",
     *HOURS,
     r"(?P<part>morning|afternoon|evening)",
-    r"(?P<every>every)(?! at$|$)",  # "todos los lunes a todos" ends with people
+    r"(?P<every>every)(?! at$|$)",  # In "todos los lunes a todos", the last word means "everyone".
     rf"(?<=(?:{'|'.join(WEEKDAYS)}|day|ing|oon) )(?P<whole>[1-9]|1[0-2])$",  # "mondays 9"
     r"(?<=\d and )(?P<whole>[1-9]|1[0-2])$",  # "at 9 and 5"
     r"(?P<number>\d\d?)(?= of every month)",
@@ -83,41 +86,48 @@ _PATTERNS: Final = (
     rf"the|of|and|by(?! \d+ {_UNIT})|at(?= )|in(?= [a-z])|1(?= {WEEKDAY})",
 )
 _LONGEST_ZONE: Final = 3
-"""Words of a place: "Port of Spain"."""
+"""The most words in the name of a place, as in "Port of Spain"."""
 _EDGES: Final = {"begin": 1, "mid": 15, "end": LAST}
-"""Days of a month."""
+"""The day that the beginning, middle and end of a month stand for."""
 _LISTED: Final = rf"\b\d+ times (?:every )?(day|week|month)\b(?=.* and |.* {WEEKDAY} {WEEKDAY}\b)"
-"""How often, where the days or hours follow: "twice a week, on mon and thu"."""
+"""A count that is followed by its days or times: "twice a week, on mon and thu"."""
 _COUNTED: Final = r"\b(?:\d+ )?times\b"
 
 
 def read(typed: str, zone: str = "") -> RRule:
-    """The rule that somebody typed. Working days are those of the country of `zone`. Raises ParseError, which is a
-    ValueError."""
+    """Parse a natural-language phrase or an RFC 5545 string into a validated rule.
+
+    Working days are those of the country of `timezone`.
+
+    Raises:
+        ParseError: The text is not a recurrence, is ambiguous or is not supported.
+    """
     if re.match(_RULE, typed):
         return parsed(typed)
-    folded = fold(typed)
+    normalized = fold(typed)
     for is_expected, language in product((False, True), get_input_languages()):
-        phrase = terms(folded, language, is_expected=is_expected)
+        phrase = terms(normalized, language, is_expected=is_expected)
         phrase = re.sub(_LISTED, r"every \1", phrase.replace("eod", "cob"))
         _explain(typed, phrase)
-        parts, groups = _Parts(get_weekend_days(zone)), split(phrase, _PATTERNS)
-        if groups and all(_take(parts, given) for given in groups):
-            meant = [*dict.fromkeys(checked(rule) for rule in _rules(parts))]
-            if len(meant) > 1:
-                raise _unclear(typed, *meant[:2])
-            if meant:
-                return meant[0]
+        parts, matches = _Parts(get_weekend_days(zone)), split(phrase, _PATTERNS)
+        if matches and all(_take(parts, groups) for groups in matches):
+            rules = [*dict.fromkeys(checked(rule) for rule in _rules(parts))]
+            if len(rules) > 1:
+                raise _unclear(typed, *rules[:2])
+            if rules:
+                return rules[0]
     return _in_zone(typed, zone)
 
 
 def _unclear(typed: str, one: RRule, other: RRule) -> ParseError:
-    meant = [(in_words(rule), rule.spelt()) for rule in (one, other)]
-    (first, _), (second, _) = meant
-    text = Text(
+    options = [(in_words(rule), rule.spelt()) for rule in (one, other)]
+    (first, _), (second, _) = options
+    message = Text(
         "“{typed}” can be {one}, or {other}. Which one do you mean?", typed=typed, one=first, other=second
     )
-    return ParseError(text, *((Text("{rhythm}", rhythm=words), rule) for words, rule in meant))
+    return ParseError(
+        message, *((Text("{rhythm}", rhythm=description), rule) for description, rule in options)
+    )
 
 
 def _has_end(typed: str, phrase: str) -> bool:
@@ -133,7 +143,7 @@ def _has_end(typed: str, phrase: str) -> bool:
 
 
 def _explain(typed: str, phrase: str) -> None:
-    """Raises ParseError, if we can tell what is wrong."""
+    """Raise `ParseError` with specific advice if the phrase has a common mistake."""
     if "unclear" in phrase:
         raise ParseError(
             Text(
@@ -152,21 +162,21 @@ def _explain(typed: str, phrase: str) -> None:
         raise ParseError(
             Text("On which days? Write them out: {example}.", example=Code(Text("every mon and thu")))
         )
-    if "every 2/3 day" in phrase:  # "cada tercer día": it depends on the country
+    if "every 2/3 day" in phrase:  # The meaning of "cada tercer día" depends on the country.
         raise _unclear(typed, *(RRule(freq=Freq.DAILY, interval=days) for days in (2, 3)))
     if weeks := re.search(r"\bevery (?:7/(8)|14/(15)) day\b", phrase):
-        whole = Text("every week") if weeks[1] else Text("every 2 weeks")
-        counted = int(weeks[1] or weeks[2])
-        days = Text("every {n} days", n=counted)
-        text = Text(
+        in_weeks = Text("every week") if weeks[1] else Text("every 2 weeks")
+        day_count = int(weeks[1] or weeks[2])
+        days = Text("every {n} days", n=day_count)
+        message = Text(
             "“{typed}” can mean whole weeks or so many days. Write {weeks} or {days}.",
             typed=typed,
-            weeks=Code(whole),
+            weeks=Code(in_weeks),
             days=Code(days),
         )
-        # Whoever types the second one in such a language is asked again, so both can be chosen.
-        answers = ((whole, counted - 1), (days, counted))
-        raise ParseError(text, *((label, f"every {number} days") for label, number in answers))
+        # Retyping the number of days would be ambiguous again, so both options are offered as suggestions.
+        options = ((in_weeks, day_count - 1), (days, day_count))
+        raise ParseError(message, *((label, f"every {number} days") for label, number in options))
     if re.search(r"\bevery (?:\d+ )?(?:min|sec)\b", phrase):
         raise ParseError(
             Text("The shortest rhythm is once an hour. Write {hourly}.", hourly=Code(Text("hourly")))
@@ -182,20 +192,20 @@ def _explain(typed: str, phrase: str) -> None:
 
 
 def _in_zone(typed: str, home: str) -> RRule:
-    """The rule before a time zone: "every friday 17:00 UTC". Raises ParseError where there is none."""
+    """Parse a rule that ends in a time zone, as in "every friday 17:00 UTC", or raise `ParseError`."""
     words = typed.split()
     for end in range(1, min(len(words), _LONGEST_ZONE + 1)):
-        often, last = " ".join(words[:-end]), " ".join(words[-end:])
-        zones = meant_zones(fold(last))
-        rule = read(often, home) if zones else None
+        rule_text, timezone_name = " ".join(words[:-end]), " ".join(words[-end:])
+        timezones = meant_zones(fold(timezone_name))
+        rule = read(rule_text, home) if timezones else None
         if rule is None or not rule.hours:
             continue
-        if len(zones) > 1:  # "CET" is no time of the summer.
-            example = Code(f"{often} {get_city_name(zones[0])}")
+        if len(timezones) > 1:  # An abbreviation such as "CET" is only correct for part of the year.
+            example = Code(f"{rule_text} {get_city_name(timezones[0])}")
             raise ParseError(
-                Text("Name a city in place of {zone}, as in {example}.", zone=last, example=example)
+                Text("Name a city in place of {zone}, as in {example}.", zone=timezone_name, example=example)
             )
-        return replace(rule, zone=zones[0])
+        return replace(rule, zone=timezones[0])
     raise _unread(typed)
 
 
@@ -215,7 +225,7 @@ def _unread(typed: str) -> NoRhythm:
 
 @dataclass(slots=True)
 class _Parts:
-    """What was said, in any place of the phrase."""
+    """The components of a recurrence, collected from anywhere in the phrase."""
 
     weekend: frozenset[int]
     freq: Freq | None = None
@@ -224,21 +234,20 @@ class _Parts:
     every: bool = False
     weekdays: set[int] = field(default_factory=set)
     single: int = 0
-    """How many weekdays were named one by one."""
+    """The number of weekdays that were named individually."""
     excepted: set[int] = field(default_factory=set)
     nths: set[tuple[int, int]] = field(default_factory=set)
-    """Which of the month, and which weekday."""
+    """Pairs of a position within the month and a weekday."""
     nth_workday: int = 0
     numbers: list[int] = field(default_factory=list)
-    """Days of the month."""
     month: int = 0
     day_parts: list[str] = field(default_factory=list)
-    """Morning, afternoon, evening."""
+    """Any of "morning", "afternoon" and "evening"."""
     hours: list[Hour] = field(default_factory=list)
 
 
 def _take(parts: _Parts, given: dict[str, str]) -> bool:
-    """Notes what one pattern found. False when it contradicts what was said before."""
+    """Add one pattern match to the parts. Return False if it is invalid or contradicts an earlier one."""
     parts.every = parts.every or "every" in given
     if "one_of" in given:
         if parts.count not in (None, 1):
@@ -288,7 +297,7 @@ def _take(parts: _Parts, given: dict[str, str]) -> bool:
 
 
 def _rules(parts: _Parts) -> Iterator[RRule]:
-    """Every rule that the parts may mean together, each with its time of day."""
+    """Yield every rule that the parts can mean, including its times of day."""
     times = [hour.times for hour in parts.hours]
     if parts.day_parts and times:
         day_parts = parts.day_parts if len(parts.day_parts) > 1 else parts.day_parts * len(times)
@@ -303,17 +312,18 @@ def _rules(parts: _Parts) -> Iterator[RRule]:
         if not hours:
             yield rule
         elif rule.freq is not Freq.HOURLY:
-            # The end of a day is its last minute; where every day has one it is also the beginning.
+            # 24:00 becomes 23:59 so that it stays on its day. In a daily rule it is the same as 00:00.
             last = timedelta(0) if rule.freq is Freq.DAILY else END_OF_DAY
             minutes = {(last if time == _DAY else time) / timedelta(minutes=1) for time in hours}
             minute = min(minutes) % 60
-            if minute.is_integer() and all(each % 60 == minute for each in minutes):
+            if minute.is_integer() and all(total % 60 == minute for total in minutes):
                 yield replace(
-                    rule, hours=tuple(sorted(int(each) // 60 for each in minutes)), minute=int(minute)
+                    rule, hours=tuple(sorted(int(total) // 60 for total in minutes)), minute=int(minute)
                 )
 
 
 def _repeated(parts: _Parts) -> Iterator[RRule]:
+    """Yield every rule that the parts can mean, without times of day."""
     interval = parts.interval * (parts.count or 1)
     is_daily = parts.freq is Freq.DAILY and interval == 1
     if parts.excepted:
@@ -322,13 +332,13 @@ def _repeated(parts: _Parts) -> Iterator[RRule]:
         parts.weekdays = (parts.weekdays or {*range(7)}) - parts.excepted
         if not parts.weekdays:
             return
-    of_month = bool(parts.nths or parts.numbers or parts.nth_workday)
+    has_month_day = bool(parts.nths or parts.numbers or parts.nth_workday)
     if sum(map(bool, (parts.weekdays, parts.nths, parts.numbers, parts.nth_workday))) > 1:
         return
     if parts.month:
-        if of_month and parts.freq in (None, Freq.YEARLY):
+        if has_month_day and parts.freq in (None, Freq.YEARLY):
             yield _dated(parts, RRule(freq=Freq.YEARLY, interval=interval, months=(parts.month,)))
-    elif of_month:
+    elif has_month_day:
         if parts.freq is None and parts.every and len(parts.nths) == 1:
             ((nth, weekday),) = parts.nths
             if nth > 1:  # "every second tuesday"
@@ -347,7 +357,6 @@ def _repeated(parts: _Parts) -> Iterator[RRule]:
 
 
 def _dated(parts: _Parts, rule: RRule) -> RRule:
-    """The rule with its days of the month."""
     if parts.nths:
         return replace(rule, weekdays=ordered(parts.nths))
     if parts.nth_workday:

@@ -1,4 +1,4 @@
-"""A rule of repetition in words, for the reader who set it and for those whom it concerns."""
+"""Translatable descriptions of recurrence rules."""
 
 from __future__ import annotations
 
@@ -33,19 +33,19 @@ MONTHS: Final = (
 
 
 _FROM_SUNDAY: Final = (0, 1, 2, 3, 6)
-"""The working days of many countries, from Algeria to Oman."""
+"""The working week of many countries, from Algeria to Oman."""
 
 
 def in_words(rule: RRule) -> LazyText:
-    """A part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
-    words = _rhythm(rule)
+    """Describe a rule as part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
+    description = _rhythm(rule)
     if rule.zone:
-        words = Text("{rhythm} {zone}", rhythm=words, zone=TimezoneCity(rule.zone))
+        description = Text("{rhythm} {zone}", rhythm=description, zone=TimezoneCity(rule.zone))
     if rule.clamped:
-        return Text("{rhythm} (where a month is shorter, on its last day)", rhythm=words)
+        return Text("{rhythm} (where a month is shorter, on its last day)", rhythm=description)
     if rule.may_miss:
-        return Text("{rhythm} (left out where there is no such day)", rhythm=words)
-    return words
+        return Text("{rhythm} (left out where there is no such day)", rhythm=description)
+    return description
 
 
 def _rhythm(rule: RRule) -> LazyText:
@@ -99,7 +99,7 @@ def _rhythm(rule: RRule) -> LazyText:
 
 
 def _each(rule: RRule, times: TextList) -> Text:
-    """The same without a number. Some languages have no singular that could leave it out."""
+    """Describe a rule with an interval of 1. Some languages have no singular form to omit the number."""
     match rule.freq:
         case Freq.HOURLY if rule.minute:
             return Text("every hour, {minute} minutes past the hour", context="each", minute=rule.minute)
@@ -128,7 +128,7 @@ def _weekdays(rule: RRule) -> TextList:
 
 
 def _dates(rule: RRule) -> list[Text]:
-    """The days of a month, or of the year."""
+    """Describe the days of a monthly rule, or the dates of a yearly rule."""
     if rule.lacks_day:
         return [Text("the same day")]
     if rule.freq is Freq.YEARLY:
@@ -137,7 +137,7 @@ def _dates(rule: RRule) -> list[Text]:
 
 
 def _days(rule: RRule) -> tuple[int | Text, ...]:
-    """The days of a month, as their numbers where they have one."""
+    """List a rule's days of the month as numbers, or as text where they have no fixed number."""
     if rule.days:
         numbers = (rule.clamped,) if rule.clamped else rule.days
         return tuple(Text("the last day") if day == LAST else day for day in numbers)

@@ -1,4 +1,4 @@
-"""What a moment is for, and what comes out of reading: one meaning, none, or too many."""
+"""Result and error types of the date parser."""
 
 from datetime import datetime
 from enum import Enum
@@ -6,32 +6,32 @@ from enum import Enum
 from bot.frozen import frozen
 
 LONGEST = 100
-"""Characters. Nobody needs more for a moment."""
+"""The longest date phrase that is parsed, in characters."""
 
 
 class DayBoundary(Enum):
-    """What a moment is for decides what a day, a week or a morning means."""
+    """The point within a named period (a day, a week, a morning) that a phrase resolves to."""
 
     END = "end"
-    """A deadline or a last day: the end of what was said. A day is its last minute."""
+    """The end of the period, for deadlines and last days. A day is 23:59."""
     START = "start"
-    """An opening or a reminder: its beginning, when people are up. A day is 09:00."""
+    """The beginning of the period in waking hours, for openings and reminders. A day is 09:00."""
     FIRST_DAY = "first day"
-    """From when on: the beginning on the calendar. A day is its midnight."""
+    """The calendar beginning of the period, for the start of a date range. A day is 00:00."""
 
 
 @frozen
 class DateCandidate:
-    """One meaning of a text."""
+    """One interpretation of a date phrase."""
 
     at: datetime
-    """The instant: aware, in UTC."""
+    """The point in time, timezone-aware and in UTC."""
     zone: str
-    """The zone in which it was meant: an IANA name, "UTC", or a fixed offset such as "+02:00"."""
+    """The time zone it was interpreted in: an IANA name, "UTC", or a fixed offset such as "+02:00"."""
 
 
 class DateParseError(ValueError):
-    """Nothing fits. `text` is what was typed, cut to 100 characters."""
+    """A phrase that is not a date. `text` is the input, truncated to 100 characters."""
 
     def __init__(self, text: str) -> None:
         self.text = text if len(text) <= LONGEST else text[: LONGEST - 1] + "…"
@@ -39,11 +39,11 @@ class DateParseError(ValueError):
 
 
 class InvalidDateError(DateParseError):
-    """It names a day that its month does not have: `30 february`."""
+    """A phrase that names a day that its month does not have, such as "30 february"."""
 
 
 class AmbiguousDateError(ValueError):
-    """Several things fit. `readings` has each with a spelling that means only this one."""
+    """A phrase with several meanings. `candidates` pairs each with an unambiguous spelling."""
 
     def __init__(self, text: str, readings: tuple[tuple[str, DateCandidate], ...]) -> None:
         self.text = text

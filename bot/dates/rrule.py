@@ -1,4 +1,4 @@
-"""Rules of repetition as RFC 5545 spells them, without what nobody would understand when it is said back."""
+"""The subset of RFC 5545 recurrence rules that can be described clearly in words."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ LAST: Final = -1
 WORKING: Final = (0, 1, 2, 3, 4)
 DEFAULT_HOUR: Final = 9
 _LONGEST: Final = 300
-"""Characters of a rule at most."""
 _LEAP_YEAR: Final = 2028
 _WEEKDAYS: Final = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 _WEEKDAY: Final = rf"\+?([1-5]|-1)?({'|'.join(_WEEKDAYS)})"
@@ -26,6 +25,8 @@ _MOST_DATES: Final = 12
 
 
 class Freq(StrEnum):
+    """The supported values of a rule's FREQ part."""
+
     HOURLY = "HOURLY"
     DAILY = "DAILY"
     WEEKLY = "WEEKLY"
@@ -34,54 +35,55 @@ class Freq(StrEnum):
 
 
 _MOST: Final = {Freq.HOURLY: 720, Freq.DAILY: 366, Freq.WEEKLY: 104, Freq.MONTHLY: 60, Freq.YEARLY: 10}
-"""The longest pause between two times, in hours, days, weeks, months and years."""
+"""The largest interval for each frequency, in that frequency's unit."""
 
 
 @frozen(kw_only=True)
 class RRule:
-    """One rule in parts. Without `days` and `weekdays`, a week, month or year repeats on the day of the first time.
+    """A parsed recurrence rule.
 
-    Hours are those that clocks show. A rule of hours has none, and is computed in UTC.
+    Without `days` and `weekdays`, a weekly, monthly or yearly rule repeats on the day of its first
+    occurrence. `hours` are local time. An hourly rule has none, and is computed in UTC.
     """
 
     freq: Freq
     interval: int = 1
     months: tuple[int, ...] = ()
     days: tuple[int, ...] = ()
-    """Days of the month, `LAST` for the last one."""
+    """Days of the month, with `LAST_IN_MONTH` for the last."""
     weekdays: tuple[tuple[int, int], ...] = ()
-    """(which of the month: 1 to 5, `LAST`, or 0 for every one; weekday, Monday being 0)."""
+    """Pairs of a position in the month (1 to 5, `LAST_IN_MONTH`, or 0 for all) and a weekday (Monday is 0)."""
     position: int = 0
-    """Of the days that fit: the first (1), the last (-1), or each (0)."""
+    """BYSETPOS: the first (1) or last (-1) of the matching days, or all of them (0)."""
     hours: tuple[int, ...] = ()
     minute: int | None = None
     zone: str = ""
-    """Where clocks show these hours, if somebody said so: "17:00 UTC". Else it is up to who asks."""
+    """The time zone that the user named, as in "17:00 UTC". If empty, the caller's applies."""
 
     @property
     def clamped(self) -> int:
-        """The day of the month that gives way to the last one where a month is shorter; 0 if none does."""
+        """The day of the month that falls back to the last day in shorter months, or 0 if there is none."""
         return self.days[-1] if self.position == LAST and self.days else 0
 
     @property
     def may_miss(self) -> bool:
-        """Whether some months or years have no such day."""
+        """Whether some months or years have no matching day."""
         shortest = [28 if month == 2 else monthrange(_LEAP_YEAR, month)[1] for month in self.months] or [28]
         is_missing = not self.clamped and any(day > min(shortest) for day in self.days)
         return is_missing or any(nth == 5 for nth, _ in self.weekdays)
 
     @property
     def lacks_day(self) -> bool:
-        """Whether it comes back on the day of its first time, since none was said."""
+        """Whether no day was given, so that the rule takes it from its first occurrence."""
         return self.freq not in (Freq.HOURLY, Freq.DAILY) and not (self.days or self.weekdays)
 
     @property
     def times(self) -> tuple[tuple[int, int], ...]:
-        """(hour, minute) on the wall, in their order."""
+        """The local times of day as sorted (hour, minute) pairs. The default is 09:00."""
         return tuple((hour, self.minute or 0) for hour in self.hours or (DEFAULT_HOUR,))
 
     def spelt(self) -> str:
-        """The rule as RFC 5545 writes it."""
+        """Return the rule in RFC 5545 syntax, with an additional TZID part if it names a time zone."""
         parts = {
             "FREQ": self.freq.value,
             "INTERVAL": self.interval if self.interval > 1 else "",
@@ -101,14 +103,20 @@ def _joined(numbers: tuple[int, ...]) -> str:
 
 
 def clamped_days(day: int, month: int = 0) -> tuple[tuple[int, ...], int]:
-    """The days and the position that mean this day, or the last one where a month is shorter. In a given month of the
-    year only the 29th of February can be missing."""
+    """Return the BYMONTHDAY and BYSETPOS values for a day that falls back to a shorter month's last.
+
+    If a month is given, only 29 February needs the fallback.
+    """
     is_clamped = (month, day) == (2, 29) if month else day > 28
     return (tuple(range(28, day + 1)), LAST) if is_clamped else ((day,), 0)
 
 
 def checked(rule: RRule) -> RRule:
-    """The rule in its plainest form. Raises ParseError when it would never come round, or not be understood."""
+    """Validate a rule and return it in canonical form.
+
+    Raises:
+        ParseError: The interval is out of range, or the rule would never occur or cannot be described.
+    """
     if not 1 <= rule.interval <= _MOST[rule.freq]:
         raise ParseError(
             Text("The number in it can be from 1 to {most}. Choose one of these.", most=_MOST[rule.freq])
@@ -130,14 +138,14 @@ def checked(rule: RRule) -> RRule:
 
 
 def _is_known(rule: RRule) -> bool:
-    """Whether `descriptions` has words for the days of the rule."""
-    of_month = bool(rule.days or rule.position or any(nth for nth, _ in rule.weekdays))
+    """Return whether `recurrence_text` can describe the days of a rule."""
+    has_month_day = bool(rule.days or rule.position or any(nth for nth, _ in rule.weekdays))
     match rule.freq:
         case Freq.HOURLY:
-            return not (of_month or rule.months or rule.weekdays or rule.hours)
+            return not (has_month_day or rule.months or rule.weekdays or rule.hours)
         case Freq.DAILY | Freq.WEEKLY:
             every_few_days = rule.freq is Freq.DAILY and rule.interval > 1
-            return not (of_month or rule.months or (every_few_days and rule.weekdays))
+            return not (has_month_day or rule.months or (every_few_days and rule.weekdays))
         case Freq.MONTHLY if rule.months:
             return False
         case Freq.YEARLY if bool(rule.months) != bool(rule.days or rule.weekdays):
@@ -163,46 +171,50 @@ def _not_understood() -> ParseError:
 
 @lru_cache(maxsize=1024)
 def parsed(text: str) -> RRule:
-    """A rule that somebody spelt. Raises ParseError, which is a ValueError."""
+    """Parse and validate a rule in RFC 5545 syntax.
+
+    Raises:
+        ParseError: The rule is malformed or not supported.
+    """
     if len(text) > _LONGEST:
         raise _not_understood()
-    given: dict[str, str] = {}
+    parts: dict[str, str] = {}
     for part in text.upper().removeprefix("RRULE:").strip().strip(";").split(";"):
         name, _, value = (piece.strip() for piece in part.partition("="))
-        if not value or name in given:
+        if not value or name in parts:
             raise _not_understood()
-        given[name] = value
+        parts[name] = value
 
-    def numbers(name: str, least: int, most: int) -> tuple[int, ...]:
-        values = {int(piece) for piece in given.pop(name, "").split(",") if piece}
-        if not all(least <= number <= most and (number or not least) for number in values):
+    def pop_numbers(name: str, min_value: int, max_value: int) -> tuple[int, ...]:
+        values = {int(piece) for piece in parts.pop(name, "").split(",") if piece}
+        if not all(min_value <= number <= max_value and (number or not min_value) for number in values):
             raise ValueError(name)
         return tuple(sorted(values, key=lambda number: (number < 0, number)))
 
     try:
-        (interval,) = numbers("INTERVAL", 1, 100_000) or (1,)
-        (position,) = numbers("BYSETPOS", LAST, 1) or (0,)
-        (minute,) = numbers("BYMINUTE", 0, 59) or (None,)
-        days = [re.fullmatch(_WEEKDAY, piece.strip()) for piece in given.pop("BYDAY", "").split(",") if piece]
+        (interval,) = pop_numbers("INTERVAL", 1, 100_000) or (1,)
+        (position,) = pop_numbers("BYSETPOS", LAST, 1) or (0,)
+        (minute,) = pop_numbers("BYMINUTE", 0, 59) or (None,)
+        days = [re.fullmatch(_WEEKDAY, piece.strip()) for piece in parts.pop("BYDAY", "").split(",") if piece]
         rule = RRule(
-            freq=Freq(given.pop("FREQ", "")),
+            freq=Freq(parts.pop("FREQ", "")),
             interval=interval,
-            months=numbers("BYMONTH", 1, 12),
-            days=numbers("BYMONTHDAY", LAST, 31),
+            months=pop_numbers("BYMONTH", 1, 12),
+            days=pop_numbers("BYMONTHDAY", LAST, 31),
             weekdays=ordered({(int(day[1] or 0), _WEEKDAYS.index(day[2])) for day in days if day}),
             position=position,
-            hours=numbers("BYHOUR", 0, 23),
+            hours=pop_numbers("BYHOUR", 0, 23),
             minute=minute,
-            zone=known_zone(given.pop("TZID", "")) or "",
+            zone=known_zone(parts.pop("TZID", "")) or "",
         )
     except ValueError:
         raise _not_understood() from None
     # Weeks begin on Monday, and times have no seconds.
-    if not all(days) or given.pop("WKST", "MO") != "MO" or given.pop("BYSECOND", "0") != "0" or given:
+    if not all(days) or parts.pop("WKST", "MO") != "MO" or parts.pop("BYSECOND", "0") != "0" or parts:
         raise _not_understood()
     return checked(rule)
 
 
 def ordered(weekdays: set[tuple[int, int]]) -> tuple[tuple[int, int], ...]:
-    """Weekdays as they come: the first ones of a month before the last ones."""
-    return tuple(sorted(weekdays, key=lambda each: (each[0] < 0, each)))
+    """Sort (position, weekday) pairs in calendar order, with the last of the month at the end."""
+    return tuple(sorted(weekdays, key=lambda pair: (pair[0] < 0, pair)))

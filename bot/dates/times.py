@@ -1,4 +1,4 @@
-"""What hour: "15:00", "3 pm", "15 h 30", "noon", "half past 5", "9" in the evening."""
+"""Parsing of times of day: "15:00", "3 pm", "15 h 30", "noon", "half past 5"."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ _HALF_DAY: Final = timedelta(hours=12)
 _DAY: Final = timedelta(days=1)
 
 PARTS: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
-"""The hours at which a part of the day begins, is usually meant, and ends."""
+"""The earliest, default and latest hour of each part of the day."""
 _NAMES: Final = {"noon": (12,), "midnight": (0, 24), "cob": (17,)}
 
 _NO_DATE: Final = rf"(?! (?:of )?{MONTH}\b(?! (?:the )?#?\d\d?\b))"
-"""The number does not belong to a month, though "5 march 15th" is an hour and a date."""
+"""A lookahead that rejects the day of a date, but still reads "5 march 15th" as an hour and a date."""
 _MINUTES: Final = rf"(?: (?P<minutes>\d\d?)(?: min|(?<=\d\d){_NO_DATE}|$)| minus (?P<less>\d\d?))?"
 HOURS: Final = (
     r"(?:at )?(?P<clock>\d\d?[:.]\d\d(?::\d\d(?:\.\d+)?)?)(?: (?P<half>[ap]m))?(?: (?:h|hour|oclock)\b)?",
@@ -35,56 +35,59 @@ HOURS: Final = (
     rf"(?:at )?(?P<name>noon|midnight) (?:plus )?(?P<minutes>\d\d|half)(?= |$){_NO_DATE}",
     r"(?:at )?(?P<name>noon|midnight|cob)(?: minus (?P<less>\d\d?))?",
 )
-"""Every way to state an hour, in terms of the grammar."""
+"""The patterns for a time of day, in grammar terms."""
 HOUR_GROUPS: Final = groups(HOURS)
 
 
 @frozen
 class Hour:
-    """A time of day, since midnight. Several when it is not clear which."""
+    """A time of day as offsets from midnight, of which there are several if it is ambiguous."""
 
     times: tuple[timedelta, ...]
     twelve: bool = False
-    """Whether it may have been meant on the twelve-hour clock."""
+    """Whether it may have been given on the 12-hour clock."""
 
     def within(self, part: str) -> tuple[timedelta, ...]:
-        """Those of its times that lie in that part of the day: nine in the evening is 21:00."""
-        least, _, most = (timedelta(hours=hour) for hour in PARTS[part])
+        """List the times that fall in a part of the day: nine in the evening is 21:00."""
+        earliest, _, latest = (timedelta(hours=hour) for hour in PARTS[part])
         shifts = (timedelta(0), _HALF_DAY, -_HALF_DAY) if self.twelve else (timedelta(0),)
         shifted = (time + shift for time in self.times for shift in shifts)
-        return tuple(dict.fromkeys(time for time in shifted if least <= time <= most))
+        return tuple(dict.fromkeys(time for time in shifted if earliest <= time <= latest))
 
 
 def stated(given: Mapping[str, str]) -> Hour | None:
-    """The hour that the groups of one of `HOURS` state; None when there is no such hour."""
+    """Build a time of day from the groups of a `TIME_PATTERNS` match, or return None if it is invalid."""
     minutes = given.get("minutes", "0").replace("half", "30")
-    off = timedelta(minutes=int(minutes) - int(given.get("less", "0")))
-    if abs(off) >= timedelta(hours=1):
+    adjustment = timedelta(minutes=int(minutes) - int(given.get("less", "0")))
+    if abs(adjustment) >= timedelta(hours=1):
         return None
     if name := given.get("name"):
-        return Hour(tuple(timedelta(hours=hour) + off for hour in _NAMES[name]))
-    figures = given.get("clock") or given["whole"]
-    time = _on_clock(figures) if "clock" in given else timedelta(hours=int(figures))
+        return Hour(tuple(timedelta(hours=hour) + adjustment for hour in _NAMES[name]))
+    digits = given.get("clock") or given["whole"]
+    time = _on_clock(digits) if "clock" in given else timedelta(hours=int(digits))
     if time is None or time > _DAY:
         return None
     if half := given.get("half"):
         if not timedelta(hours=1) <= time < timedelta(hours=13):
             return None
-        return Hour((time % _HALF_DAY + (_HALF_DAY if half == "pm" else timedelta(0)) + off,))
-    leading_zero = figures.startswith("0")
-    if not timedelta(0) <= time + off <= _DAY or (time == _DAY and given.keys().isdisjoint({"clock", "h"})):
+        return Hour((time % _HALF_DAY + (_HALF_DAY if half == "pm" else timedelta(0)) + adjustment,))
+    leading_zero = digits.startswith("0")
+    if not timedelta(0) <= time + adjustment <= _DAY or (
+        time == _DAY and given.keys().isdisjoint({"clock", "h"})
+    ):
         return None
     if "clock" in given or "h" in given or leading_zero:
-        # "5:30" and "2h" are common twice. "2:30" is written of the night in which clocks change.
+        # "5:30" and "2h" can be am or pm. "2:30" is taken literally, because people write it about daylight
+        # saving changes.
         earliest = timedelta(hours=1 if "h" in given else 3)
         may_be_later = not leading_zero and earliest <= time < timedelta(hours=7)
-        times = (time + off, time + off + _HALF_DAY) if may_be_later else (time + off,)
+        times = (time + adjustment, time + adjustment + _HALF_DAY) if may_be_later else (time + adjustment,)
         return Hour(times, twelve=not leading_zero and time < timedelta(hours=13))
-    return Hour(tuple(each + off for each in _bare(int(figures))), twelve=True)
+    return Hour(tuple(candidate + adjustment for candidate in _bare(int(digits))), twelve=True)
 
 
 def _bare(hour: int) -> tuple[timedelta, ...]:
-    """What a bare number means. Nobody means the small hours, and seven is common twice."""
+    """Return the times that a bare number can mean: 1 to 6 are pm, and 7 can be either."""
     time = timedelta(hours=hour)
     if 1 <= hour <= 6:
         return (time + _HALF_DAY,)
@@ -92,7 +95,7 @@ def _bare(hour: int) -> tuple[timedelta, ...]:
 
 
 def _on_clock(figures: str) -> timedelta | None:
-    """The time that figures show: "17:30", "9.30", "530"; the day ends with 24:00."""
+    """Parse digits such as "17:30", "9.30" or "530" into the time since midnight."""
     if figures.isdigit():
         figures = f"{figures[:-2]}:{figures[-2:]}"
     hour, minute, *rest = re.split(r"[:.]", figures)

@@ -1,4 +1,4 @@
-"""Time zones by their many names, and what their clocks show."""
+"""Time zone names, and conversions between local time and UTC."""
 
 import re
 from collections.abc import Mapping
@@ -31,7 +31,7 @@ _REGIONS = (
     "Pacific/",
 )
 
-# Last parts of IANA names that are no places, or not the only ones of that name.
+# Last components of IANA names that are not cities, or are ambiguous.
 _NO_CITIES = {
     "abbreviations": "act,knox in,lhi,nsw",
     "points of the compass": "north,south,west",
@@ -39,7 +39,7 @@ _NO_CITIES = {
     "namesakes": "chatham,cordoba,merida,norfolk,samoa,victoria",
 }
 
-# Cities where groups meet that IANA does not name, and those that IANA files twice.
+# Common meeting cities that IANA does not list, or lists twice.
 CITIES = {
     "Africa/Johannesburg": "cape town,pretoria",
     "Africa/Lagos": "abuja",
@@ -95,8 +95,9 @@ _ABBREVIATIONS: Final = {
     "Pacific/Honolulu": "hst",
     "-12:00": "aoe,anywhere on earth",
 }
-"""Where people live who write these letters beside an hour. Some are the time of two places."""
+"""The abbreviations that may follow a time, by time zone. Some belong to two zones."""
 SEASONS: Final = (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 7, 1, tzinfo=UTC))
+"""One instant in January and one in July, for comparing standard and daylight saving time."""
 
 USUAL_WEEKEND: Final = frozenset((5, 6))
 WEEKENDS: Final = {
@@ -122,58 +123,64 @@ WEEKENDS: Final = {
     "Asia/Kabul": frozenset((3, 4)),
     "Asia/Tehran": frozenset((4,)),
 }
-"""Monday is 0. Where only Sunday is free, offices are closed on Saturday, too."""
+"""Weekends other than Saturday and Sunday, where Monday is 0. Countries where only Sunday is a day off use the
+default, because offices also close on Saturday.
+"""
 
 
 def get_weekend_days(zone: str) -> frozenset[int]:
-    """Which days are free in the country of a zone."""
+    """Return the weekend days in the country of a time zone, where Monday is 0."""
     return WEEKENDS.get(zone, USUAL_WEEKEND)
 
 
 def meant_zones(folded: str) -> tuple[str, ...]:
-    """The zones that a folded name may mean beside an hour: its own, or those of its letters."""
-    zone = _of_folded(folded)
-    if zone:
-        return (zone,)
+    """List the time zones that a normalised name or abbreviation can mean next to a time."""
+    timezone = _of_folded(folded)
+    if timezone:
+        return (timezone,)
     named = _called_beside_hours().get(folded, "")
     return (named,) if "/" in named else _by_letters().get(named or folded, ())
 
 
 def main_zone(folded: str) -> str | None:
-    """The zone that people mean by the name of a country beside an hour."""
+    """Return the time zone that a normalised country name usually means next to a time, or None."""
     named = _called_beside_hours().get(folded, "")
     return named if "/" in named else None
 
 
 def is_city(folded: str) -> bool:
-    """Whether it is the name of a place, which any text may have."""
+    """Return whether a normalised name is a city, and so may also occur in ordinary text."""
     return "/" not in folded and "/" in (_of_folded(folded) or "")
 
 
 @cache
 def _by_letters() -> dict[str, tuple[str, ...]]:
-    """Letters mean a place. They also mean an offset, which the place has only for half of the year."""
-    zones: dict[str, tuple[str, ...]] = {}
-    for zone, known in _ABBREVIATIONS.items():
-        clocks = [day.astimezone(get_timezone(zone)) for day in SEASONS]
-        offsets = {str(clock.tzname()).lower(): _spelt(clock.utcoffset() or timedelta(0)) for clock in clocks}
-        for letters in known.split(","):
-            to_the_minute = (offsets[letters],) if letters in offsets else ()
-            zones[letters] = (*zones.get(letters, ()), zone, *to_the_minute)
-    return zones
+    """Map each abbreviation to its time zones, and to the fixed offset that it has for half the year."""
+    index: dict[str, tuple[str, ...]] = {}
+    for name, abbreviations in _ABBREVIATIONS.items():
+        samples = [day.astimezone(get_timezone(name)) for day in SEASONS]
+        offsets = {
+            str(sample.tzname()).lower(): _spelt(sample.utcoffset() or timedelta(0)) for sample in samples
+        }
+        for abbreviation in abbreviations.split(","):
+            fixed_offset = (offsets[abbreviation],) if abbreviation in offsets else ()
+            index[abbreviation] = (*index.get(abbreviation, ()), name, *fixed_offset)
+    return index
 
 
-@cache_per_language(1000)  # Platforms tell a person's zone with each request.
+@cache_per_language(1000)  # Platforms send the user's time zone with every request.
 def known_zone(name: str) -> str | None:
-    """The zone that `name` means, or None.
+    """Return the normalised name of the time zone that `name` refers to, or None.
+
+    These are accepted:
 
     - IANA names with a slash: "europe/paris";
-    - "UTC", "GMT", "Z", and offsets from -12:00 to +14:00: "+0200" and "UTC+2" come back as "+02:00";
-    - cities, where people mean only one of that name: "Paris".
+    - "UTC", "GMT", "Z", and offsets from -12:00 to +14:00 ("+0200" and "UTC+2" give "+02:00");
+    - unambiguous city names: "Paris".
 
-    Letters such as EST, CET and IST are none. Each is the time of several places, and half of the year it is wrong.
+    Abbreviations such as EST, CET and IST are not. They refer to several places, or are wrong for half the year.
     """
-    exact = _names().get(_key(name))  # Platforms write it exactly.
+    exact = _names().get(_key(name))  # Fast path: platforms send exact IANA names.
     return exact or _of_folded(fold(name)) or _translated_names().get(plain(name))
 
 
@@ -182,7 +189,7 @@ def _of_folded(folded: str) -> str | None:
     if folded.startswith(("utc", "gmt")):
         folded = folded.replace(" ", "")
     translated = _translated_names()
-    # Where a script has no blanks, folding put some into the name.
+    # Normalisation inserts spaces into names in scripts that have none.
     return (
         _names().get(folded)
         or _offset_name(folded)
@@ -192,107 +199,128 @@ def _of_folded(folded: str) -> str | None:
 
 
 def local_to_utc(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
-    """The instant, in UTC, when clocks in this zone show `at_wall` (naive).
+    """Convert a naive local time to UTC.
 
-    If they jump over it, it is the first minute after. If they show it twice, it is the first time, or the `second`.
+    A time skipped by daylight saving resolves to the first minute after the gap. A repeated time resolves
+    to its first occurrence, unless `second_occurrence` is set.
 
-    Raises KeyError when there is no such zone, OverflowError at the ends of the calendar.
+    Raises:
+        KeyError: The time zone is unknown.
+        OverflowError: The result is outside the supported date range.
     """
-    rules = get_timezone(zone)
+    tz = get_timezone(zone)
     while True:
-        at = at_wall.replace(tzinfo=rules, fold=int(second)).astimezone(UTC)
-        if at.astimezone(rules).replace(tzinfo=None, fold=0) == at_wall.replace(fold=0):
-            return at
+        instant = at_wall.replace(tzinfo=tz, fold=int(second)).astimezone(UTC)
+        if instant.astimezone(tz).replace(tzinfo=None, fold=0) == at_wall.replace(fold=0):
+            return instant
         at_wall = at_wall.replace(second=0, microsecond=0) + timedelta(minutes=1)
 
 
 def to_local_date(at: datetime, zone: str) -> date:
-    """The day of a moment there."""
+    """Return the calendar date of an instant in a time zone."""
     return at.astimezone(get_timezone(zone)).date()
 
 
 def start_of_day(at: datetime, zone: str) -> datetime:
-    """When the day of a moment begins there."""
+    """Return the beginning of the local day that contains an instant, in UTC."""
     return local_to_utc(datetime.combine(to_local_date(at, zone), time()), zone)
 
 
 def end_of_day(at: datetime, zone: str, days_later: int = 0) -> datetime:
-    """The last minute of the day of a moment there, or of a later day. What closes on a day closes then."""
+    """Return 23:59 on the local day of an instant, or `days_later` days after it, in UTC.
+
+    This is the time of a deadline that is given as a date.
+    """
     day = to_local_date(at, zone) + timedelta(days=days_later)
     return local_to_utc(datetime.combine(day, time()) + END_OF_DAY, zone)
 
 
 def is_whole_day(at: datetime, zone: str) -> bool:
-    """Whether a deadline stands for its whole day there."""
+    """Return whether an instant is 23:59 local time, so that as a deadline it stands for the whole day."""
     return at.replace(second=0, microsecond=0) == end_of_day(at, zone)
 
 
 def get_city_name(zone: str) -> str:
-    """What people call a zone: "Nairobi" for Africa/Nairobi."""
+    """Return the English city name of a time zone: "Nairobi" for Africa/Nairobi."""
     return zone.rpartition("/")[2].replace("_", " ")
 
 
 @lru_cache(maxsize=1024)
 def get_timezone(zone: str) -> tzinfo:
-    """The rules of a zone as :func:`known_zone` spells it. Raises KeyError when there is none."""
+    """Return the `tzinfo` for a name returned by `find_timezone`, or raise `KeyError` if it is unknown."""
     match = _OFFSET.fullmatch(zone)
     return timezone(_offset(match)) if match else ZoneInfo(zone)
 
 
 def named_zones() -> tuple[str, ...]:
-    """All names that :func:`known_zone` understands, except offsets; in small letters, with blanks."""
+    """List the normalised names that `find_timezone` accepts, apart from offsets."""
     return (*_names(), *_translated_names())
 
 
 def zone_names() -> tuple[str, ...]:
-    """What may name a zone beside an hour, letters included."""
+    """List every name, alias and abbreviation that can denote a time zone next to a time."""
     return (*named_zones(), *_by_letters(), *_called_beside_hours())
 
 
 @cache
 def _names() -> dict[str, str]:
-    no_cities = {city for known in _NO_CITIES.values() for city in known.split(",")}
-    # `available_timezones` opens some six hundred files, and takes a thousand times as long.
-    zones = {name for name in files("tzdata").joinpath("zones").read_text("ascii").split() if "/" in name}
-    ours = {_key(name.partition("/")[2]): name for name in sorted(zones) if name.startswith(_REGIONS)}
-    cities = {city: name for city, name in ours.items() if city not in no_cities}
-    also = {city: name for name, known in CITIES.items() if name in zones for city in known.split(",")}
-    return cities | also | {_key(name): name for name in zones} | {"utc": "UTC", "gmt": "UTC", "z": "UTC"}
+    excluded = {city for listed in _NO_CITIES.values() for city in listed.split(",")}
+    # `zoneinfo.available_timezones` opens about 600 files, and is a thousand times slower.
+    iana_names = {
+        name for name in files("tzdata").joinpath("zones").read_text("ascii").split() if "/" in name
+    }
+    regional = {
+        _key(name.partition("/")[2]): name for name in sorted(iana_names) if name.startswith(_REGIONS)
+    }
+    cities = {city: name for city, name in regional.items() if city not in excluded}
+    aliases = {
+        city: name for name, listed in CITIES.items() if name in iana_names for city in listed.split(",")
+    }
+    return (
+        cities
+        | aliases
+        | {_key(name): name for name in iana_names}
+        | {"utc": "UTC", "gmt": "UTC", "z": "UTC"}
+    )
 
 
 @cache_per_language(16)
 def _translated_names() -> Mapping[str, str]:
-    """What cities are called in the other languages in which we read."""
-    ours, no_cities = _names(), {city for known in _NO_CITIES.values() for city in known.split(",")}
-    found: dict[str, str] = {}
+    """Map city names in the current input languages, other than English, to their time zones."""
+    english_names, excluded = _names(), {city for known in _NO_CITIES.values() for city in known.split(",")}
+    translated: dict[str, str] = {}
     for language in get_input_languages():
         if language != SOURCE_LANGUAGE:
             spellings = get_keywords(language).answers
-            cities = {plain(city): zone for zone, city in cities_in(language).items()}
-            found |= {
-                city: zone
-                for city, zone in cities.items()
-                # "Reunião" is a meeting, too.
-                if no_cities.isdisjoint((city, _key(get_city_name(zone)))) and city not in spellings
+            cities = {plain(city): timezone for timezone, city in cities_in(language).items()}
+            translated |= {
+                city: timezone
+                for city, timezone in cities.items()
+                # "Reunião" also means "meeting".
+                if excluded.isdisjoint((city, _key(get_city_name(timezone)))) and city not in spellings
             }
-            found |= _listed(language, "places")
-    return {name: ours[_key(zone)] for name, zone in found.items() if _key(zone) in ours and name not in ours}
+            translated |= _listed(language, "places")
+    return {
+        name: english_names[_key(timezone)]
+        for name, timezone in translated.items()
+        if _key(timezone) in english_names and name not in english_names
+    }
 
 
 @cache_per_language(16)
 def _called_beside_hours() -> Mapping[str, str]:
-    """A zone, or its English letters, by what people write beside an hour in the other languages."""
+    """Map the words that follow a time in other languages to a time zone or an English abbreviation."""
     return {
-        name: zone
-        for each in get_input_languages()
-        if each != SOURCE_LANGUAGE
-        for name, zone in _listed(each, "clocks").items()
+        name: timezone
+        for language in get_input_languages()
+        if language != SOURCE_LANGUAGE
+        for name, timezone in _listed(language, "clocks").items()
     }
 
 
 def _listed(language: str, key: str) -> dict[str, str]:
-    named = vocabulary(language).table.get(key, {})
-    return {plain(name): zone for zone, names in named.items() for name in names.split(", ")}
+    table = vocabulary(language).table.get(key, {})
+    return {plain(name): timezone for timezone, names in table.items() for name in names.split(", ")}
 
 
 def _key(name: str) -> str:
@@ -301,7 +329,8 @@ def _key(name: str) -> str:
 
 def _offset_name(text: str) -> str | None:
     match = _OFFSET.fullmatch(text)
-    if not match or not (match["utc"] or len(match["h"]) == 2):  # "friday +2" is more likely a slip
+    # "friday +2" is more likely a typo than an offset.
+    if not match or not (match["utc"] or len(match["h"]) == 2):
         return None
     offset = _offset(match)
     return _spelt(offset) if _WESTMOST <= offset <= _EASTMOST else None

@@ -1,4 +1,4 @@
-"""From what was typed to the terms of the grammar: "Vendredi à 15h30" becomes "fri at 15 h 30"."""
+"""Translation of input into the terms of the date grammar: "Vendredi à 15h30" becomes "fri at 15 h 30"."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _TIDY: Final = (
     (r"\b([ap])\. ?m\b\.?", r"\1m"),  # p.m.
     (rf"(?<={_LETTER})\.|(?<!\.\d)(?<!\.\d\d)\.$", " "),  # Dec., not 1.12.
     (r"(:\d\d(?:\.\d+)?)((?:z|utc|gmt|\+\d\d)\S*)", r"\1 \2"),  # 15:00Z, 15:00+02:00
-    # A minus is an offset in an ISO moment only: "09:00-10:00" is from nine to ten.
+    # A minus sign is a UTC offset only in an ISO timestamp: "09:00-10:00" is a time range.
     (r"^(\d{4}-\d\d-\d\d(?:t\d\d:\d\d| \d\d:\d\d:\d\d)[\d:.]*)(-\d\d\S*)$", r"\1 \2"),
     (r"(?<=\d)t(?=\d)", " "),  # 2026-12-01T15:00
 )
@@ -90,7 +90,7 @@ _REWRITTEN: Final = (
     (r"#([1-4]) quarter\b", r"q\1"),
     (r"\b1 times (?:every )?", "every "),
 )
-"""Terms that mean something else beside others."""
+"""Rewrites for terms whose meaning depends on their neighbours."""
 _FOLLOWING: Final = (
     (rf"\b({MONTH}|easter -?\d+) next\b", r"\1"),  # "le 15 avril prochain"
     (
@@ -101,9 +101,9 @@ _FOLLOWING: Final = (
     (rf"\b({WEEKDAY}|today|tomorrow) in 15\b(?! (?:{UNIT}|{MONTH})\b)", r"2 week \1"),
 )
 _BESIDE_WEEKDAY: Final = ((r"\b7/8 day\b", "1 week"), (r"\b14/15 day\b", "2 week"))
-"""What "tous les 15 jours" and "dans 15 jours" mean beside a weekday."""
+"""Rewrites that read "tous les 15 jours" and "dans 15 jours" as whole weeks next to a weekday."""
 _FIGURES: Final = (
-    # "2030" is an hour only behind a day, as in "tomorrow 2030".
+    # "2030" is a time only after a day, as in "tomorrow 2030".
     (
         rf"(?:(?<=\b(?:{'|'.join(WEEKDAYS)}|day|row) )|\b(?!20[234]))([01]\d|2[0-3])([0-5][05])(?= |$)",
         r"\1:\2",
@@ -112,101 +112,111 @@ _FIGURES: Final = (
     (r"^(?:by )?(?=\d\d? (?:15|[2-5][05])$)", "at "),  # "five thirty"
     (rf"^from (?=\d+ {UNIT}$)", "in "),  # "after 2 days"
 )
-"""Figures that mean an hour where a moment was asked for. A text may end in "by 3"."""
+"""Rewrites that read bare numbers as times. They apply only where a date is expected, because free text may
+end in "by 3".
+"""
 _ASIDE: Final = r"""(?x)(?<=[a-z]) (?: :(?=\ ) | \ ?[-/;|>]+\ (?=\d) )
       | ["«»“”] | [\u2190-\u2bff\U0001f000-\U0001faff]
       | (?: \ [:;]-? | \ \.+ | \.\.+ | \?+ )$ """
-"""Signs around a moment: "due: friday?", "friday :)"."""
+"""Punctuation and emoji around a date, as in "due: friday?" and "friday :)"."""
 
 
 def fold(text: str) -> str:
-    """The text in small letters, without accents, curly quotes, long dashes and needless blanks.
+    """Normalise case, accents, quotes, dashes, digits and whitespace in a date phrase.
 
-    Empty when it is too long, or has control characters. Marks that nobody sees, which come along when people paste,
-    are dropped.
+    Invisible formatting characters, which are common in pasted text, are dropped.
+
+    Returns:
+        The normalised phrase, or "" if the text is too long or contains control characters.
     """
     if len(text) > LONGEST:
         return ""
     if re.fullmatch(_WORDS_ALONE, text):
-        return text.lower()  # "next friday" is tidy already.
-    plain = []
+        return text.lower()  # Plain ASCII words need no further normalisation.
+    chars = []
     for char in unicodedata.normalize("NFD", text.casefold()).translate(_PLAIN):
-        kind = unicodedata.category(char)
-        if kind == "Zs" or char in _BLANKS:
-            plain.append(" ")
-        elif kind in ("Cc", "Cs", "Co", "Cn"):
+        category = unicodedata.category(char)
+        if category == "Zs" or char in _BLANKS:
+            chars.append(" ")
+        elif category in ("Cc", "Cs", "Co", "Cn"):
             return ""
-        elif kind == "Nd":
-            plain.append(str(unicodedata.decimal(char)))  # ٥ and ５
-        elif kind not in ("Mn", "Cf"):
-            plain.append(char)
-    folded = "".join(plain)
-    if not folded.isascii():
+        elif category == "Nd":
+            chars.append(str(unicodedata.decimal(char)))  # ٥ and ５
+        elif category not in ("Mn", "Cf"):
+            chars.append(char)
+    normalized = "".join(chars)
+    if not normalized.isascii():
         for language in get_input_languages():
-            folded = _with_blanks(folded, language)
-    for pattern, tidy in _rules(_TIDY):
-        folded = pattern.sub(tidy, folded)
-    return " ".join(folded.split())
+            normalized = _with_blanks(normalized, language)
+    for pattern, replacement in _rules(_TIDY):
+        normalized = pattern.sub(replacement, normalized)
+    return " ".join(normalized.split())
 
 
 def _with_blanks(folded: str, language: str) -> str:
-    """A text with blanks between its words, for languages that have none: the longest known word comes first."""
-    ways = get_keywords(language)
-    if not ways.no_blanks:
+    """Insert spaces between words if the language has none, preferring the longest known word."""
+    keywords = get_keywords(language)
+    if not keywords.no_blanks:
         return folded
-    for place, instead in ways.apart.items():
-        folded = re.sub(place, instead, folded)
-    return _known_in_row(language).sub(lambda found: f" {_in_figures(found)} ", folded)
+    for pattern, replacement in keywords.apart.items():
+        folded = re.sub(pattern, replacement, folded)
+    return _known_in_row(language).sub(lambda match: f" {_in_figures(match)} ", folded)
 
 
 @cache
 def _known_in_row(language: str) -> re.Pattern[str]:
-    ways = get_keywords(language)
-    words = {word for table in (ways.answers, ways.since, ways.before_zone) for word in table}
+    keywords = get_keywords(language)
+    words = {word for table in (keywords.answers, keywords.since, keywords.before_zone) for word in table}
     known = sorted((word for word in words if not word.isascii()), key=lambda word: (-len(word), word))
-    either, endings = "|".join(map(re.escape, known)), "|".join(ways.ordinals)
-    return re.compile(rf"{either}|(?P<number>[{_FIGURES_IN_WORDS}]+|\d+(?={endings}))(?P<ending>{endings})?")
+    alternatives, endings = "|".join(map(re.escape, known)), "|".join(keywords.ordinals)
+    return re.compile(
+        rf"{alternatives}|(?P<number>[{_FIGURES_IN_WORDS}]+|\d+(?={endings}))(?P<ending>{endings})?"
+    )
 
 
 _FIGURES_IN_WORDS: Final = "〇零一二三四五六七八九十两"
 
 
 def _in_figures(found: re.Match[str]) -> str:
-    """`二十五号` as `25号`, and other words as they are."""
+    """Convert a Chinese numeral to digits (`二十五号` to `25号`). Other matches are returned unchanged."""
     number = found["number"]
     if not number or number.isascii():
         return found[0]
-    figures = number.replace("〇", "零").replace("两", "二")
-    if "十" in figures:
-        tens, _, ones = figures.partition("十")
+    numerals = number.replace("〇", "零").replace("两", "二")
+    if "十" in numerals:
+        tens, _, ones = numerals.partition("十")
+        if len(tens) > 1 or len(ones) > 1:
+            return found[0]
         value = (_FIGURES_IN_WORDS.index(tens) - 1 if tens else 1) * 10 + (
             _FIGURES_IN_WORDS.index(ones) - 1 if ones else 0
         )
         return f"{value}{found['ending'] or ''}"
-    return "".join(str(_FIGURES_IN_WORDS.index(each) - 1) for each in figures) + (found["ending"] or "")
+    return "".join(str(_FIGURES_IN_WORDS.index(numeral) - 1) for numeral in numerals) + (
+        found["ending"] or ""
+    )
 
 
 def terms(folded: str, language: str, *, is_expected: bool = False) -> str:
-    """Translate a folded text into the terms of the grammar, or return "" if the language does not know a word.
+    """Translate a normalised phrase into grammar terms, or return "" if it has an unknown word.
 
     Args:
-        folded: The result of `fold`.
+        normalized: The result of `normalize_phrase`.
         language: The language to read it in.
-        is_expected: Whether a date was asked for. Then more words and figures are accepted.
+        is_expected: Whether a date was asked for, in which case more words and numbers are accepted.
     """
-    ways = get_keywords(language)
-    spellings = ways.answers if is_expected else ways.spellings
-    if is_expected and not ways.month_first:
+    keywords = get_keywords(language)
+    spellings = keywords.answers if is_expected else keywords.spellings
+    if is_expected and not keywords.month_first:
         folded = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", folded)
-    if ways.dashes_are_hours:
+    if keywords.dashes_are_hours:
         folded = re.sub(rf"(?<={_LETTER} )([01]?\d|2[0-3])-([0-5]\d)$", r"\1:\2", folded)
-    if is_expected and ways.month_leads:  # 12.15 is a day in Chinese, and 15.30 an hour.
+    if is_expected and keywords.month_leads:  # In Chinese, 12.15 is a date but 15.30 is a time.
         folded = re.sub(r"^(1[0-2]|0?[1-9])\.([12]\d|3[01]|0?[1-9])$", r"\1/\2", folded)
     words = _pieces(
-        (re.sub(_ASIDE, " ", folded) if is_expected else folded).replace("'", " "), spellings, ways
+        (re.sub(_ASIDE, " ", folded) if is_expected else folded).replace("'", " "), spellings, keywords
     )
-    text = _translated(words, spellings, ways) if words else ""
-    return _rewritten(text, ways, is_expected=is_expected) if text else ""
+    text = _translated(words, spellings, keywords) if words else ""
+    return _rewritten(text, keywords, is_expected=is_expected) if text else ""
 
 
 def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: KeywordTable) -> str:
@@ -224,7 +234,7 @@ def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: Keywor
         translated.append(term)
         i += length
     if len(words) == 1 and words[0].isalpha() and translated[0].startswith("#"):
-        return ""  # "Second" alone is no day of the month.
+        return ""  # "Second" on its own is not a day of the month.
     return " ".join(term for term in translated if term)
 
 
@@ -241,7 +251,7 @@ def _is_ordinal(word: str, ways: KeywordTable) -> bool:
 
 def _rewritten(text: str, ways: KeywordTable, *, is_expected: bool) -> str:
     if text.isalpha():
-        return text  # One term has nothing beside it.
+        return text  # The rewrite rules only apply to combinations of terms.
     if ways.before_follows and text.endswith(" before"):
         text = f"before {text.removesuffix(' before')}"
     if ways.next_is_of_next_week:
@@ -251,47 +261,47 @@ def _rewritten(text: str, ways: KeywordTable, *, is_expected: bool) -> str:
         text = re.sub(rf"(\b{WEEKDAY} \d\d?\.(?:0\d|1[0-2]|[1-9]))(?= (?:at )?\d\d?(?::|$))", r"\1.", text)
     following = _FOLLOWING if ways.adjectives_follow else ()
     weeks = _BESIDE_WEEKDAY if re.search(_ANY_WEEKDAY, text) else ()
-    for pattern, instead in _rules(_REWRITTEN, following, weeks, _FIGURES if is_expected else ()):
-        text = pattern.sub(instead, text)
+    for pattern, replacement in _rules(_REWRITTEN, following, weeks, _FIGURES if is_expected else ()):
+        text = pattern.sub(replacement, text)
     return text
 
 
 def _pieces(folded: str, spellings: Mapping[str, str], ways: KeywordTable) -> list[str] | None:
-    """The words and figures, also where no blank is between them; None with a sign that no moment has."""
-    pieces: list[str] = []
+    """Split a phrase into words and numbers, or return None if it has a character that no date has."""
+    tokens: list[str] = []
     for word in folded.split():
         if word in spellings or _is_ordinal(word, ways):
-            pieces.append(word)
+            tokens.append(word)
             continue
         if word[0] in ways.prefixes and word[1:] in spellings:
-            pieces += word[0], word[1:]
+            tokens += word[0], word[1:]
             continue
-        at = 0
-        while at < len(word):
-            piece = _PIECE.match(word, at)
-            if not piece:
+        position = 0
+        while position < len(word):
+            match = _PIECE.match(word, position)
+            if not match:
                 return None
-            if piece["between"] == "-" and _is_range(pieces, word[piece.end() :], spellings):
-                pieces.append("to")
-            elif not piece["between"]:
-                pieces.append(piece[0])
-            at = piece.end()
-    return pieces
+            if match["between"] == "-" and _is_range(tokens, word[match.end() :], spellings):
+                tokens.append("to")
+            elif not match["between"]:
+                tokens.append(match[0])
+            position = match.end()
+    return tokens
 
 
 def _is_range(before: list[str], after: str, spellings: Mapping[str, str]) -> bool:
-    """Whether a dash joins two weekdays: "mon-fri"."""
+    """Return whether a hyphen joins two weekdays, as in "mon-fri"."""
     return bool(before) and spellings.get(before[-1]) in WEEKDAYS and spellings.get(after) in WEEKDAYS
 
 
 def groups(patterns: Iterable[str]) -> frozenset[str]:
-    """The names of all groups in the patterns."""
+    """Return the names of all named groups in some regular expressions."""
     return frozenset(name for pattern in patterns for name in re.findall(r"\(\?P<(\w+)>", pattern))
 
 
-@cache  # When they are first needed: nobody waits for it at the start.
+@cache  # Compiled on first use to keep start-up fast.
 def _rules(*given: tuple[tuple[str, str], ...]) -> tuple[tuple[re.Pattern[str], str], ...]:
-    return tuple((re.compile(pattern), instead) for rules in given for pattern, instead in rules)
+    return tuple((re.compile(pattern), replacement) for rules in given for pattern, replacement in rules)
 
 
 @cache
@@ -300,12 +310,18 @@ def _compiled(patterns: tuple[str, ...]) -> tuple[re.Pattern[str], ...]:
 
 
 def split(phrase: str, patterns: tuple[str, ...]) -> list[dict[str, str]] | None:
-    """The parts of a phrase, each by the named groups of the first pattern that fits; None when something is left."""
-    parts, at = [], 0
-    while at < len(phrase):
-        match = next((match for pattern in _compiled(patterns) if (match := pattern.match(phrase, at))), None)
+    """Split a phrase into consecutive parts, using the first pattern that matches at each position.
+
+    Returns:
+        The named groups that matched in each part, or None if some of the phrase matches no pattern.
+    """
+    parts, position = [], 0
+    while position < len(phrase):
+        match = next(
+            (match for pattern in _compiled(patterns) if (match := pattern.match(phrase, position))), None
+        )
         if match is None:
             return None
         parts.append({name: text for name, text in match.groupdict().items() if text is not None})
-        at = match.end()
+        position = match.end()
     return parts

@@ -1,0 +1,1 @@
+"""Request handling: the dispatcher, execution, forms, per-user queues and the `Platform` protocol."""

@@ -1,4 +1,6 @@
-"""The command engine. Everything that a user can do is a command, and every command takes the same five steps:
+"""The command engine's dispatcher.
+
+Everything that a user can do is a command, and every command takes the same five steps:
 
 1. `parse_request`: a line, a button click or a form submission becomes a command with arguments.
 2. `resolve_entity`: an omitted id is supplied.
@@ -62,8 +64,8 @@ class Engine(Generic[T]):
         registry: The features and their commands.
         store: The database.
         clock: The only source of time.
-        key: Generates unguessable keys and salts.
-        chance: Generates the seeds of public draws. Defaults to `key`.
+        make_key: Generates unguessable keys and salts.
+        make_seed: Generates the seeds of public draws. Defaults to `make_key`.
     """
 
     def __init__(
@@ -94,8 +96,8 @@ class Engine(Generic[T]):
         async with self.user_queue.of(request.actor):
             try:
                 if request.path == NO:
-                    reader = await self._get_reader(request)
-                    return Reply((Paragraph(Text("Nothing was changed.")),), reader=reader)
+                    locale = await self._get_reader(request)
+                    return Reply((Paragraph(Text("Nothing was changed.")),), reader=locale)
                 return await self.run_command(await self.parse_request(request))
             except Exception as error:  # noqa: BLE001 - an error must end only this request
                 return await self._report_error(error, request, request.path)
@@ -105,14 +107,14 @@ class Engine(Generic[T]):
         try:
             if not prepared.is_card_click:
                 await self.presence.before(prepared)
-            answer = await self._run_steps(prepared)
-            if isinstance(answer, Reply) and answer.why and await self.presence.after_refusal(prepared):
-                answer = await self._run_steps(prepared)
+            response = await self._run_steps(prepared)
+            if isinstance(response, Reply) and response.why and await self.presence.after_refusal(prepared):
+                response = await self._run_steps(prepared)
         except Exception as error:  # noqa: BLE001 - an error must end only this request
-            answer = await self._report_error(error, prepared.request, prepared.signature.path)
-        outcome = "window" if isinstance(answer, Form) else answer.why or "done"
+            response = await self._report_error(error, prepared.request, prepared.signature.path)
+        outcome = "window" if isinstance(response, Form) else response.why or "done"
         self.answered[prepared.signature.path, str(outcome)] += 1
-        return answer
+        return response
 
     async def _run_steps(self, prepared: PreparedCommand[T]) -> Response:
         result: Result | CommandError | FormRequired
@@ -203,26 +205,28 @@ class Engine(Generic[T]):
     async def build_reply(
         self, prepared: PreparedCommand[T], result: Result | CommandError | FormRequired
     ) -> Response:
-        """Step 5: turn the result of the other steps into the answer."""
+        """Step 5: turn the result of the other steps into the response."""
         request = prepared.request
         if isinstance(result, CommandError):
             return await self._explain_refusal(prepared, result)
         if isinstance(result, FormRequired):
-            own = prepared.arguments if result.path == prepared.signature.path else {}
-            form_request = replace(request, line="", path=result.path, given={**own, **result.given})
+            own_arguments = prepared.arguments if result.path == prepared.signature.path else {}
+            form_request = replace(
+                request, line="", path=result.path, given={**own_arguments, **result.given}
+            )
             return await self._open_form(form_request, result.errors)
-        reply, posts = result
+        reply, messages = result
         if reply.opens:  # The caller has just joined, and continues what they had begun.
             resumed = await self.parse_request(replace(request, path=EDIT, given={"draft": reply.opens}))
             return await self._run_steps(resumed)
-        if not posts or not isinstance(request.actor, AccountRef):
+        if not messages or not isinstance(request.actor, AccountRef):
             return reply
         if request.known.auth <= AuthLevel.WRITE_TOKEN:
             now = self._clock.now()
             reply = await delivery_status.with_posts(
-                reply, posts, request.actor, self.store, self.registry, now
+                reply, messages, request.actor, self.store, self.registry, now
             )
-        return await delivery_status.with_delivery(reply, posts, self.store, self._clock, self.patience)
+        return await delivery_status.with_delivery(reply, messages, self.store, self._clock, self.patience)
 
     # Forms and overviews
 
@@ -231,13 +235,13 @@ class Engine(Generic[T]):
 
         Args:
             request: The command, and the arguments to fill in.
-            keep: Whether to save a draft. Without one, all arguments must come back with the form.
+            save_draft: Whether to save a draft. Without one, all arguments must come back with the form.
         """
         async with self.user_queue.of(request.actor):
             try:
                 check_letters(request)
-            except CommandError as refusal:
-                return await self._report_error(refusal, request, request.path)
+            except CommandError as error:
+                return await self._report_error(error, request, request.path)
             return await self._open_form(request, save_draft=keep)
 
     async def _open_form(
@@ -262,7 +266,7 @@ class Engine(Generic[T]):
     # Errors
 
     async def _explain_refusal(self, prepared: PreparedCommand[T], refusal: CommandError) -> Response:
-        """Explain a refusal, and offer a way forward: to join, to supply what is missing, or to edit the input."""
+        """Explain an error, and offer a way forward: to join, to supply what is missing, or to edit the input."""
         request, arguments = prepared.request, prepared.arguments
         if isinstance(refusal, MembershipRequiredError):
             return await self.store.write(
@@ -281,7 +285,7 @@ class Engine(Generic[T]):
                 return await self.store.write(
                     lambda tx: prompts.offer_corrections(self.make_context(tx, fresh, {}), reply, prepared)
                 )
-        except Exception:  # The refusal is still worth sending without its buttons.
+        except Exception:  # The error is still worth sending without its buttons.
             log.exception("draft not kept", extra={"action": "draft_not_kept"})
         return reply
 
@@ -291,10 +295,10 @@ class Engine(Generic[T]):
             return error_replies.refusal_reply(error, await self._get_reader(request))
         if isinstance(error, UnavailableError):
             log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
-            reader = UserLocale(find_language(request.known.locale) or "en")
+            locale = UserLocale(find_language(request.known.locale) or "en")
             if isinstance(error, CommitUnknownError):
-                return error_replies.unsure_reply(reader, details_button(self.specs, request, path))
-            return error_replies.busy_reply(reader, error)
+                return error_replies.unsure_reply(locale, details_button(self.specs, request, path))
+            return error_replies.busy_reply(locale, error)
         reference = error_replies.reference_of(self._make_key())
         log.error("fault in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"})
         return error_replies.fault_reply(reference, await self._get_reader(request))
@@ -304,26 +308,26 @@ class Engine(Generic[T]):
     def make_context(self, tx: T, request: Request, arguments: Mapping[str, str]) -> CommandContext[T]:
         """Make the context that handlers receive: the caller, the group, the time and the locale."""
         account = request.actor if isinstance(request.actor, AccountRef) else None
-        stored = tx.context(
+        caller = tx.context(
             account, request.channel, group_meant(request, arguments.get(GROUP, "")), request.id
         )
-        person, group = stored.person or Person(None, request.known.name), stored.group
+        person, group = caller.person or Person(None, request.known.name), caller.group
         # An audit entry must never be older than its predecessor, even if the clock was set back.
         now = self._clock.now() if group is None else max(self._clock.now(), tx.last_at(group))
-        reader = resolve_locale(person, group, now, request.known)
+        locale = resolve_locale(person, group, now, request.known)
         if request.source is not RequestSource.PRESS:
-            self.parser.languages.note(request, reader.language, group.language if group else "en")
+            self.parser.languages.note(request, locale.language, group.language if group else "en")
         return CommandContext(
             tx=tx,
             now=now,
             request=request,
             person=person,
-            locale=reader,
+            locale=locale,
             generate_key=self._make_key,
             generate_seed=self._make_seed,
             registry=self.registry,
             group_or_none=group,
-            membership_or_none=stored.seat.at(now) if stored.seat else None,
+            membership_or_none=caller.seat.at(now) if caller.seat else None,
             executor=self._executor,
         )
 

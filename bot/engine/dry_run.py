@@ -1,4 +1,4 @@
-"""Tries a request out: its answer tells all that would be wrong, and what would come of it. Nothing of it stays."""
+"""Dry runs: handling a request as usual, and rolling back everything that it writes."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ from bot.ports import R, Store, T
 
 
 class _TriedError(Exception):
-    """Ends a transaction that would have gone well. So it is rolled back."""
+    """The exception that forces a successful transaction to roll back, and carries its result."""
 
     def __init__(self, result: Any) -> None:
-        super().__init__("rehearsed")
+        super().__init__("dry run")
         self.result = result
 
 
 @frozen
 class _Forgetful(Generic[T]):
-    """A store that keeps nothing."""
+    """A store that rolls back every write."""
 
     store: Store[T]
 
@@ -31,22 +31,22 @@ class _Forgetful(Generic[T]):
         return self.store.capabilities
 
     async def write(self, work: Callable[[T], R], *, lane: str = "", long: bool = False) -> R:
-        def tried(tx: T) -> NoReturn:
+        def run_and_abort(tx: T) -> NoReturn:
             raise _TriedError(work(tx))
 
-        try:  # Alone in its transaction: those of others stay.
-            await self.store.write(tried, lane=lane, long=True)
-        except _TriedError as done:
-            result: R = done.result
+        try:  # With `long=True` the work has its own transaction, so other commands are not rolled back.
+            await self.store.write(run_and_abort, lane=lane, long=True)
+        except _TriedError as rollback:
+            result: R = rollback.result
             return result
-        raise AssertionError("it always ends so")
+        raise AssertionError("the dry run was not rolled back")
 
     async def read(self, work: Callable[[T], R], *, long: bool = False) -> R:
         return await self.store.read(work, long=long)
 
 
 async def rehearse(engine: Engine[T], request: Request) -> Response:
-    """What `engine.handle` would answer."""
-    rehearsing = copy(engine)
-    rehearsing.store = _Forgetful(engine.store)
-    return await rehearsing.handle(request)
+    """Return the response that `engine.handle` would give, without changing the database."""
+    dry_engine = copy(engine)
+    dry_engine.store = _Forgetful(engine.store)
+    return await dry_engine.handle(request)

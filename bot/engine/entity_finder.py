@@ -27,8 +27,8 @@ def find_omitted_lookup(registry: Registry[T], prepared: PreparedCommand[T]) -> 
         or prepared.request.source not in (RequestSource.SLASH, RequestSource.LINE)
     ):
         return None
-    kind = prepared.signature.by_name[prepared.missing[0]].kind
-    lookup = registry.entities[kind.kind] if isinstance(kind, EntityParam) else None
+    param_type = prepared.signature.by_name[prepared.missing[0]].kind
+    lookup = registry.entities[param_type.kind] if isinstance(param_type, EntityParam) else None
     return lookup if lookup and lookup.letter else None
 
 

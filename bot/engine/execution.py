@@ -43,9 +43,9 @@ def execute_once(
         The reply, and the messages that the command added to the outbox.
 
     Raises:
-        CommandError: As `execute` does.
+        CommandError: As `execute_prepared` does.
     """
-    command, first_post = prepared.signature.command, len(tx.posts)
+    command, first_message = prepared.signature.command, len(tx.posts)
     ctx = make_context() if command.read_only else sync_membership(make_context)
     if not command.read_only and (stored := tx.recall(prepared.request.id)) is not None:
         reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
@@ -55,12 +55,12 @@ def execute_once(
         greetings = ctx.emit(FirstCommandUsed(command.path))
         ctx = make_context()
     reply = execute(ctx, prepared)
-    posts = tx.posts[first_post:]
+    messages = tx.posts[first_message:]
     if greetings:
         reply = replace(reply, blocks=(*map(Paragraph, greetings), *reply.blocks))
     if tx.wrote:
         drafts.remember(ctx, reply)
-    return _add_context(ctx, command, reply), posts
+    return _add_context(ctx, command, reply), messages
 
 
 def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
@@ -94,14 +94,18 @@ class CommandExecutor:
         """Execute the command in a draft for the caller, who has just become a member."""
         request = drafts.reopened(request, draft, key)
         prepared = prepare_command(request, ctx.registry.commands[draft.path], request.given)
-        spec, given, opens = prepared.signature, prepared.arguments, Reply((), opens=key)
-        context = ctx.tx.context(ctx.account, request.channel, ctx.group.id)
-        there = replace(ctx.within(context), request=request, person=context.person or ctx.person)
+        signature, arguments, open_form = prepared.signature, prepared.arguments, Reply((), opens=key)
+        caller = ctx.tx.context(ctx.account, request.channel, ctx.group.id)
+        member_ctx = replace(ctx.within(caller), request=request, person=caller.person or ctx.person)
         try:
-            require_permission(there, spec, given)
-            return opens if prepared.missing or prepared.needs_form else execute(there, prepared)
-        except CommandError as refusal:
-            return opens if only_lacks_values(spec, given, refusal) else refusal_reply(refusal, ctx.locale)
+            require_permission(member_ctx, signature, arguments)
+            return open_form if prepared.missing or prepared.needs_form else execute(member_ctx, prepared)
+        except CommandError as error:
+            return (
+                open_form
+                if only_lacks_values(signature, arguments, error)
+                else refusal_reply(error, ctx.locale)
+            )
 
 
 def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Command:
@@ -164,21 +168,21 @@ def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
 
 def may_change_membership(ctx: CommandContext[T]) -> bool:
     """Return whether the platform's report may give the caller a membership or end it. It rarely does."""
-    group, seat, status = ctx.group_or_none, ctx.membership_or_none, ctx.request.known.sighting
+    group, membership, status = ctx.group_or_none, ctx.membership_or_none, ctx.request.known.sighting
     if group is None or not isinstance(ctx.request.actor, AccountRef):
         return False
     if group.follows is RoleSyncMode.NOTHING:
         return has_status_changed(ctx)
-    if seat is None or status is None:
-        return seat is None
-    return group.follows is RoleSyncMode.PARTS or status.has(seat.held_by) is not True
+    if membership is None or status is None:
+        return membership is None
+    return group.follows is RoleSyncMode.PARTS or status.has(membership.held_by) is not True
 
 
 def has_status_changed(ctx: CommandContext[T]) -> bool:
     """Return whether the caller has returned to the workspace, or has lost the role that made them a member."""
-    status, seat = ctx.request.known.sighting, ctx.membership_or_none
+    status, membership = ctx.request.known.sighting, ctx.membership_or_none
     if status is None:
         return False
     if ctx.person.gone:
         return status.here is True
-    return seat is not None and bool(seat.held_by) and status.has(seat.held_by) is False
+    return membership is not None and bool(membership.held_by) and status.has(membership.held_by) is False

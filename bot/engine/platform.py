@@ -1,4 +1,4 @@
-"""What the program needs of a chat platform."""
+"""The interface between the application and a platform adapter."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from bot.ports import CheckResult, Clock, Gateway, T, Vault
 
 
 class SettingsError(Exception):
-    """An operator has to change the settings. `str()` says how."""
+    """The error for settings with which a platform cannot run. Its message tells the operator what to change."""
 
 
 @frozen
 class HttpRequest:
-    """An HTTP request. `headers` are looked up by names in small letters."""
+    """An incoming HTTP request. The names in `headers` are in lower case."""
 
     method: str
     path: str
@@ -25,22 +25,25 @@ class HttpRequest:
     headers: Mapping[str, str]
     body: bytes
     address: str = ""
-    """The IP address of the sender. Empty: nobody can tell."""
+    """The client's IP address, or "" if it is unknown."""
     next_begins: Callable[[], None] = lambda: None
-    """Requests from one network are answered one after the other. This lets the next one begin before this one is
-    answered: it is certain who sent it, or it has to wait."""
+    """Lets the next request from the same network start before this one is answered.
+
+    Such requests are otherwise handled one at a time. Call this once the sender is authenticated, or before
+    a long wait.
+    """
 
 
 @frozen
 class HttpResponse:
-    """The answer to an HTTP request."""
+    """The response to an HTTP request."""
 
     status: int
     body: bytes = b""
     kind: str = "text/plain; charset=utf-8"
     headers: Mapping[str, str] | None = None
     parts: AsyncIterator[bytes] | None = None
-    """Sent one by one in place of the body."""
+    """Chunks that are streamed instead of `body`."""
 
 
 HttpHandler = Callable[[HttpRequest], Awaitable[HttpResponse]]
@@ -48,38 +51,43 @@ HttpHandler = Callable[[HttpRequest], Awaitable[HttpResponse]]
 
 @frozen(kw_only=True)
 class Services(Generic[T]):
-    """What a platform may use while it runs."""
+    """The application's services that a platform may use while it runs."""
 
     engine: Engine[T]
     vault: Vault
     clock: Clock
     serve: Callable[[str, str, HttpHandler], None]
-    """(method, path, function): the HTTP server calls the function for this path. Raises SettingsError if the
-    server could not start."""
-    report: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, trouble: None
-    """(name, function): `/readyz` calls the function, which returns what is wrong, or nothing."""
+    """`(method, path, handler)`: registers a handler with the HTTP server.
+
+    It raises `PlatformSettingsError` if the server could not start.
+    """
+    report: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, check: None
+    """`(name, check)`: registers a check for `/readyz`. The check returns a description of the problem, or ""."""
 
 
 class Platform(Protocol[T]):
-    """A chat platform.
+    """An adapter for a chat platform.
 
     The class of a third-party platform may also have the attribute `capabilities`, a `PlatformCapabilities`.
     """
 
     @property
     def name(self) -> str:
-        """As in addresses: "slack"."""
-        ...
+        """The platform's name in addresses, such as "slack"."""
 
     @property
-    def gateway(self) -> Gateway: ...
+    def gateway(self) -> Gateway:
+        """The gateway that sends the platform's outbox messages."""
 
     async def check(self, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
-        """For `convenor check`: are the settings right, and can we post in these channels of groups? Never
-        raises."""
-        ...
+        """Check the settings, and that the bot can post in the groups' channels, for `convenor check`.
+
+        It never raises: problems are returned as results.
+        """
 
     async def run(self, services: Services[T]) -> None:
-        """Serves until it is cancelled, and connects again by itself. Raises SettingsError if a setting is
-        missing."""
-        ...
+        """Serve requests until cancelled, reconnecting when necessary.
+
+        Raises:
+            PlatformSettingsError: A setting is missing or invalid.
+        """

@@ -1,4 +1,4 @@
-"""Who asks for much waits for themselves, and nobody else does."""
+"""Per-user request queues, which stop one user from delaying others."""
 
 from __future__ import annotations
 
@@ -10,70 +10,75 @@ from typing import Self
 from bot.models.interactions import SystemActor
 
 Lines = dict[Hashable, deque[asyncio.Future[None]]]
-"""Those who wait, by whom they wait for. Who has the turn stands in no line."""
+"""The waiting requests, by key. A key is present while a request holds its slot, and that request is not listed."""
 
 
 class PerUserQueue:
-    """Does one thing at a time for each person, or each network: others do not wait for them. Who has asked for more
-    meanwhile rests after each thing for twice as long as it took, so nobody has more than a third of the time. With
-    `rests` they rest in any case."""
+    """A queue that runs one request at a time for each key, such as an account or a network.
+
+    If more requests with the same key are waiting, each is followed by a pause of twice its duration. No
+    key can therefore take more than a third of the time.
+
+    Args:
+        always_pause: Whether to pause even if no request is waiting.
+    """
 
     def __init__(self, *, rests: bool = False) -> None:
-        self._lines: Lines = {}
-        self._rests = rests
+        self._queues: Lines = {}
+        self._always_pause = rests
 
     def of(self, who: Hashable) -> QueueSlot:
-        """`async with turns.of(who):` waits for the turn. Who is nobody in particular never waits."""
-        return QueueSlot(self._lines, who, self._rests)
+        """Return an async context manager that waits for the key's slot. A `SystemActor` never waits."""
+        return QueueSlot(self._queues, who, self._always_pause)
 
 
 class QueueSlot:
-    """One turn, from when it comes to its end."""
+    """One request's hold on its key in a `PerUserQueue`, as an async context manager."""
 
-    __slots__ = ("_began", "_lines", "_rests", "_who")
+    __slots__ = ("_always_pause", "_key", "_queues", "_started_at")
 
     def __init__(self, lines: Lines, who: Hashable, rests: bool) -> None:
-        self._lines, self._who, self._rests = lines, who, rests
-        self._began: float | None = None
+        self._queues, self._key, self._always_pause = lines, who, rests
+        self._started_at: float | None = None
 
     async def __aenter__(self) -> Self:
-        if isinstance(self._who, SystemActor):
+        if isinstance(self._key, SystemActor):
             return self
-        line = self._lines.get(self._who)
-        if line is None:
-            self._lines[self._who] = deque()
+        queue = self._queues.get(self._key)
+        if queue is None:
+            self._queues[self._key] = deque()
         else:
-            turn = asyncio.get_running_loop().create_future()
-            line.append(turn)
+            waiter = asyncio.get_running_loop().create_future()
+            queue.append(waiter)
             try:
-                await turn
+                await waiter
             except asyncio.CancelledError:
-                if turn.done() and not turn.cancelled():
-                    self._next()
+                if waiter.done() and not waiter.cancelled():
+                    self._wake_next()
                 raise
-        self._began = asyncio.get_running_loop().time()
+        self._started_at = asyncio.get_running_loop().time()
         return self
 
     async def __aexit__(self, *fault: object) -> None:
-        if self._began is None:
+        if self._started_at is None:
             return
-        if self._rests or self._lines[self._who]:
+        if self._always_pause or self._queues[self._key]:
             loop = asyncio.get_running_loop()
-            loop.call_later(2 * (loop.time() - self._began), self._next)
+            loop.call_later(2 * (loop.time() - self._started_at), self._wake_next)
         else:
-            self._next()
+            self._wake_next()
 
     def ends(self) -> None:
-        """Lets the next one begin at once, before this one is done."""
-        if self._began is not None:
-            self._began = None
-            self._next()
+        """Let the next request start at once, before this one has finished."""
+        if self._started_at is not None:
+            self._started_at = None
+            self._wake_next()
 
-    def _next(self) -> None:
-        line = self._lines[self._who]
-        while line:
-            turn = line.popleft()
-            if not turn.done():
-                turn.set_result(None)
+    def _wake_next(self) -> None:
+        queue = self._queues[self._key]
+        while queue:
+            waiter = queue.popleft()
+            if not waiter.done():
+                waiter.set_result(None)
                 return
-        del self._lines[self._who]
+        del self._queues[self._key]

@@ -25,60 +25,62 @@ from bot.models.auth import AuthLevel
 
 
 class Permission(Enum):
-    """Who may perform a command; checked inside the transaction."""
+    """The role that a command requires. It is checked inside the command's transaction."""
 
     ANYONE = "anyone"
-    """Everybody who can see the channel."""
+    """Anyone who can see the channel."""
     OBSERVER = "seated"
-    """Everybody in the group, observers included."""
+    """Anyone with a membership in the group, including observers."""
     MEMBER = "member"
     FACILITATOR = "facilitator"
     COORDINATOR = "coordinator"
     PLACE = "place"
-    """Only a platform itself, which tells what happened there. Never listed, never typed."""
+    """Only an adapter that reports an event on its platform. Such commands are never listed and cannot be typed."""
 
     @property
     def of_people(self) -> bool:
-        """Whether people can ask for the command at all."""
+        """Whether users can request such a command at all."""
         return self is not Permission.PLACE
 
 
 class Scope(Enum):
-    """Whether a command is about a group."""
+    """How a command relates to a group."""
 
     GROUP = "group"
+    """It needs a group: that of the channel, or the one named by the `group` argument."""
     OWN = "own"
-    """The same, but in a private message it concerns all groups of the person."""
+    """Like `GROUP`, but in a private conversation it concerns all of the caller's groups."""
     MAYBE = "maybe"
-    """About the group of the channel, or the person's only one, if there is one."""
+    """It uses the channel's group or the caller's only group, but also works without one."""
     NONE = "none"
+    """It concerns no group."""
 
 
 A_YEAR = "2000"
-"""As the address of a `Page`: any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
+"""The `Page.address` that matches any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
 
 
 class Menu(Enum):
-    """A menu in which a command is offered, beside its buttons."""
+    """A menu in which a command can be offered."""
 
     MANAGE = "manage"
-    """Of `/manage`: for those who run the group."""
+    """The menu of `/manage`, for those who run the group."""
     MORE = "more"
-    """**More commands** in `/help`: for everybody."""
+    """**More commands** in `/help`, for everyone."""
     PAGES = "pages"
-    """At the top of each page of the group on the web; under **Take part**, if it changes something."""
+    """The navigation of the group's web pages. Commands that change something are under **Take part**."""
 
 
 @frozen
 class Slash:
-    """A slash command of its own, which platforms list: `Slash("vote")` for /vote."""
+    """A dedicated slash command, which platforms list: `Slash("vote")` for /vote."""
 
     name: str
 
 
 @frozen
 class Sentence:
-    """A way to type the command in which its text needs no quotes (`bot.parse.sentences`)."""
+    """A sentence form of the command, in which its text needs no quotes (`bot.parse.sentences`)."""
 
     template: str
     """Keywords and parameter names, such as "{who} to {text} by {due}"."""
@@ -95,7 +97,7 @@ class MenuItem:
 
 @frozen
 class Page:
-    """A web page that shows the command's reply. If the group is public, everybody can read it."""
+    """A web page that shows the command's reply. If the group is public, anyone can read it."""
 
     address: str
     """Relative to the group's address: "decisions", "D-" for D-14 and the like, or "/" for the group itself."""
@@ -103,32 +105,32 @@ class Page:
 
 @frozen
 class Modal:
-    """On Slack, the command's reply opens in a modal instead of appearing in the channel."""
+    """An entry point that shows the command's reply in a Slack modal instead of in the channel."""
 
 
 @frozen(kw_only=True)
 class Shortcut:
-    """A command that platforms offer outside of lines and cards: in a menu of their own (Slack, Discord)."""
+    """An entry in the platform's own menu: a Slack shortcut or a Discord context menu command."""
 
     name: Text
     """At most 24 characters (Slack)."""
     description: Text
     message: str = ""
-    """The parameter that takes the text of a message, for a shortcut that is used on one."""
+    """For a shortcut on a message, the parameter that receives the message's text."""
 
 
 @frozen
 class NewMenuItem:
-    """An entry of the menu **New** on a group's pages. It leads to the form of its command."""
+    """An entry in the **New** menu of a group's web pages, which opens the command's form."""
 
     title: Text
-    """The thing that people begin: "Meeting"."""
+    """The name of what is created: "Meeting"."""
     description: Text
-    """One short sentence below it."""
+    """One short sentence, shown below the title."""
     values: tuple[tuple[str, str], ...] = ()
-    """Parameters that this entry has chosen already."""
+    """Preset arguments, as `(name, value)` pairs."""
     order: int = 100
-    """Small numbers stand first."""
+    """The position in the menu. Lower numbers come first."""
 
 
 EntryPoint = Slash | Sentence | MenuItem | NewMenuItem | Page | Modal | Shortcut
@@ -217,8 +219,8 @@ class Command:
     def __init_subclass__(cls) -> None:
         super().__init_subclass__()
         dataclass(frozen=True, kw_only=True)(cls)
-        if hidden := vars(Command).keys() & {each.name for each in fields(cls)}:  # type: ignore[arg-type]
-            raise TypeError(f"{cls.__name__} hides what each command has: {hidden}")
+        if shadowed := vars(Command).keys() & {field.name for field in fields(cls)}:  # type: ignore[arg-type]
+            raise TypeError(f"{cls.__name__} hides what each command has: {shadowed}")
 
     @classmethod
     def list_entry_points(cls, kind: type[E]) -> list[E]:

@@ -1,4 +1,4 @@
-"""The contexts that handlers, jobs and message views receive."""
+"""The contexts that handlers, jobs and message renderers receive."""
 
 from __future__ import annotations
 
@@ -30,7 +30,6 @@ class Executor(Protocol):
 
     def invoke_button(self, ctx: CommandContext[T], button: Button) -> Reply:
         """Execute a button's command, as `CommandContext.invoke_button` describes."""
-        ...
 
     def resume_draft(self, ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
         """Execute the command in a draft for the caller, who has just become a member.
@@ -38,51 +37,58 @@ class Executor(Protocol):
         Returns:
             The command's reply, its error as a reply, or a reply that opens its form if arguments are missing.
         """
-        ...
 
 
 @frozen(kw_only=True)
 class CommandContext(Generic[T]):
-    """What a handler is given: the transaction, the request, who asks, and in which group."""
+    """The context of a handler or job: the transaction, the request, the caller and the group."""
 
     tx: T
+    """The transaction. It is read-only if the command is."""
     now: datetime
-    """When all of it happens, aware UTC. Never before the last entry of the group's record."""
+    """The time of the command, in UTC. It is never earlier than the group's last audit entry."""
     request: Request
     person: Person
+    """The caller. Their `id` is None if they are not in the database yet."""
     locale: UserLocale
+    """The caller's language and time zone."""
     generate_key: Callable[[], str]
-    """Gives a new key of 128 bits that nobody can guess."""
+    """Returns a new unguessable 128-bit key."""
     registry: Registry[T]
     generate_seed: Callable[[], str] = generate_key
-    """Gives a seed of 128 bits for a public draw. The record shows it, and so anybody can repeat the draw. Keys are
-    never shown."""
+    """Returns a 128-bit seed for a public draw. Unlike a key, it is published in the audit log for verification."""
     group_or_none: Group | None = None
+    """The group, for code that also runs without one. Otherwise use `group`."""
     membership_or_none: Membership | None = None
+    """The caller's membership, for code that also serves non-members. Otherwise use `membership`."""
     executor: Executor | None = None
     """None in a context that was made only to read, such as that of the notification planner."""
 
     @property
     def web(self) -> WebLinks | None:
-        """Our pages. None where nobody else can open them."""
+        """The web adapter's services, or None if its pages are not available to other people."""
         return self.registry.web
 
     @property
     def account(self) -> AccountRef:
-        """Who asks. Raises CommandError for somebody who only reads public pages."""
+        """The caller's account.
+
+        Raises:
+            CommandError: The caller has none, such as an anonymous reader of public pages.
+        """
         if isinstance(self.request.actor, AccountRef):
             return self.request.actor
         raise permission_denied(Text("I cannot see who you are here. Please sign in first."))
 
     @property
     def group(self) -> Group:
-        """The group; a command of scope GROUP always has one."""
+        """The group that the command concerns. It always exists for `Scope.GROUP`."""
         assert self.group_or_none is not None
         return self.group_or_none
 
     @property
     def membership(self) -> Membership:
-        """The caller's seat; a command with a right from SEATED up always has one."""
+        """The caller's membership in the group. It exists for `Permission.OBSERVER` and above."""
         assert self.membership_or_none is not None
         return self.membership_or_none
 
@@ -104,11 +110,15 @@ class CommandContext(Generic[T]):
         )
 
     def within(self, there: CallerInfo) -> CommandContext[T]:
-        """The same call in another group of the person."""
+        """Return a copy of this context for another of the caller's groups.
+
+        Args:
+            caller: The result of `Transaction.load_context` for that group.
+        """
         assert there.group is not None
-        at = max(self.now, self.tx.last_at(there.group))
-        reader = resolve_locale(self.person, there.group, at, self.request.known)
-        return replace(self, group_or_none=there.group, membership_or_none=there.seat, now=at, locale=reader)
+        now = max(self.now, self.tx.last_at(there.group))
+        locale = resolve_locale(self.person, there.group, now, self.request.known)
+        return replace(self, group_or_none=there.group, membership_or_none=there.seat, now=now, locale=locale)
 
     @property
     def is_typed(self) -> bool:
@@ -117,47 +127,57 @@ class CommandContext(Generic[T]):
 
     @property
     def is_page(self) -> bool:
-        """Whether the answer is a page on the web, which has room for everything."""
+        """Whether the reply is a web page, which has no length limit."""
         return self.request.source is RequestSource.PAGE
 
     @property
     def is_planning(self) -> bool:
-        """Whether needs are listed for the notification planner, which looks further ahead and back than the inbox."""
+        """Whether inbox items are listed for the notification planner, which looks further ahead and back."""
         return self.request.source is RequestSource.CLOCK
 
     @property
     def is_public(self) -> bool:
-        """Whether the public asks: everybody on the web who is not a member."""
+        """Whether the caller is an anonymous visitor, or a non-member who is reading a web page."""
         return self.request.actor is SystemActor.PUBLIC or (self.is_page and self.membership_or_none is None)
 
     @property
     def is_outside(self) -> bool:
-        """Whether the caller knows the group by its public pages alone, also where they do something there. In a chat
-        that is who is no member, and asks from elsewhere than its channel."""
-        group, where = self.group_or_none, self.request.channel
+        """Whether the caller may see only what the group has published.
+
+        This applies to non-members on the web, even when they take part there, and to non-members who
+        address a public group from outside its channels.
+        """
+        group, channel = self.group_or_none, self.request.channel
         if (
             group is None
             or self.membership_or_none is not None
             or not isinstance(self.request.actor, AccountRef)
         ):
             return self.is_public
-        if self.is_page or self.tx.capabilities.get(where).has_pages:
+        if self.is_page or self.tx.capabilities.get(channel).has_pages:
             return True
-        return group.public_from is not None and not self.tx.is_home(group.id, where)
+        return group.public_from is not None and not self.tx.is_home(group.id, channel)
 
     @property
     def is_undo(self) -> bool:
-        """Whether **Undo** was pressed."""
+        """Whether the request comes from an **Undo** button."""
         return is_undo(self.request)
 
     @property
     def begins(self) -> datetime:
-        """What began earlier is hidden from the caller: the public reads nothing from before the group was public."""
+        """The time before which entities are hidden from the caller.
+
+        For an outsider this is when the group became public. For everyone else it is `BEGINNING_OF_TIME`.
+        """
         since = self.group.public_from if self.is_outside else None
         return since or ALWAYS
 
     def emit(self, event: Event) -> list[LazyText]:
-        """Tells all features, in this transaction. Returns what they have to say to the person who asked."""
+        """Call every feature's listener for an event, in this transaction.
+
+        Returns:
+            The texts that the listeners want to show to the caller.
+        """
         return self.registry.emit(self, event)
 
     def invoke_button(self, button: Button) -> Reply:
@@ -172,10 +192,12 @@ class CommandContext(Generic[T]):
 
 @frozen(kw_only=True)
 class MessageContext(Generic[T]):
-    """For which thing (`subject` is its key) and which address a message is written, in a reading transaction."""
+    """The context in which an outbox message is rendered, within a read-only transaction."""
 
     tx: T
     now: datetime
     subject: str
+    """The key of the entity that the message is about."""
     address: str
+    """The destination, as `str(ChannelRef)`."""
     registry: Registry[T]

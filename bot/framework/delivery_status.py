@@ -1,6 +1,6 @@
-"""What became of a new message, in words: it is posted, it waits until some time, or it was refused.
+"""Delivery status for users: whether a new message was posted, is delayed or was refused.
 
-The answer to who posted it, and the inbox of coordinators, both take their words from here.
+The wording is shared by the reply to the command that queued the message and by the coordinators' inbox.
 """
 
 from __future__ import annotations
@@ -23,11 +23,10 @@ from bot.models.interactions import CapabilityRegistry, MessageContent, Reply
 from bot.ports import Clock, Outage, OutboxMessage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
 
 PATIENCE: Final = timedelta(seconds=1.5)
-"""How long an answer waits to see whether its messages could be posted."""
+"""How long a reply waits to learn whether its messages were posted."""
 _LOOK: Final = 0.05
-"""Seconds between two checks."""
 _POSTED: Final = Text("Posted:")
-"""An answer that says so is corrected, until a message has arrived."""
+"""The status label that is corrected as long as no message has arrived."""
 _ONLY_SAVED: Final = {
     "Objection posted: “{reason}”": Text("Objection saved, but not posted yet: “{reason}”", reason=""),
     "Objection posted, without your name: “{reason}”": Text(
@@ -35,7 +34,7 @@ _ONLY_SAVED: Final = {
     ),
     "Comment posted: “{reason}”": Text("Comment saved, but not posted yet: “{reason}”", reason=""),
 }
-"""The same for what is posted by editing a card. It counts all the same, so the rest of the answer stays."""
+"""Corrections for what is posted by editing a card. It is valid anyway, so the rest of the reply is kept."""
 _IN_VAIN: Final = (
     DeliveryFailure.NO_CHANNEL,
     DeliveryFailure.POSTS_ONLY,
@@ -52,84 +51,113 @@ async def with_posts(
     registry: Registry[T],
     at: datetime,
 ) -> Reply:
-    """The answer with what is posted now in the channels of this person's groups, or to them in private."""
+    """Attach the rendered messages that a command has queued to its reply, for callers that see no channel.
 
-    def readable(tx: T) -> Iterable[tuple[ChannelRef, MessageContent, bool]]:
-        for post in dict.fromkeys(posts):
-            place = ChannelRef.parse(post.address)
-            if place.is_private:
-                may_read = place == ChannelRef.private(who)
+    Only messages that are due, and addressed to the caller or to a channel of one of their groups, are included.
+
+    Returns:
+        The extended reply, or the original one if the database cannot be read.
+    """
+
+    def render_readable(tx: T) -> Iterable[tuple[ChannelRef, MessageContent, bool]]:
+        for queued in dict.fromkeys(posts):
+            channel = ChannelRef.parse(queued.address)
+            if channel.is_private:
+                may_read = channel == ChannelRef.private(who)
             else:
-                may_read = tx.context(who, place, None).seat is not None
-            message = OutboxMessage(0, post.kind, post.subject, post.address, False, "", 0, None, None)
-            if may_read and post.at <= at and (view := render_message(tx, registry, message, at)):
-                yield place, view, post.is_edit
+                may_read = tx.context(who, channel, None).seat is not None
+            outbox_message = OutboxMessage(
+                0, queued.kind, queued.subject, queued.address, False, "", 0, None, None
+            )
+            if may_read and queued.at <= at and (content := render_message(tx, registry, outbox_message, at)):
+                yield channel, content, queued.is_edit
 
     try:
-        return replace(reply, posts=await store.read(lambda tx: tuple(readable(tx))))
+        return replace(reply, posts=await store.read(lambda tx: tuple(render_readable(tx))))
     except UnavailableError:
-        return reply  # What it says was stored.
+        return reply  # The command was committed, so its reply is still true.
 
 
 async def with_delivery(
     reply: Reply, posts: Sequence[QueuedMessage], store: Store[T], clock: Clock, patience: timedelta
 ) -> Reply:
-    """The answer, once we know what became of its new messages. Without `patience` they are sent after the answer:
-    then it only tells what is known to be in their way."""
-    began = clock.now()
-    places = {post: ChannelRef.parse(post.address) for post in posts if post.at <= began}
-    due = [post for post, place in places.items() if not (place.is_role or place.is_events)]
-    in_channels = [post for post in due if not places[post].is_private]
+    """Wait briefly for a command's messages to be sent, and add any delay or failure to its reply.
 
-    # An answer that would say "Posted" rather comes late than says less than we will know in a moment.
-    edits = {post for post in in_channels if post.is_edit}
+    Args:
+        reply: The handler's reply.
+        messages: The messages that the command queued.
+        store: The database, which is polled for their status.
+        clock: The source of time.
+        max_wait: How long to wait. It is tripled for channels if the reply claims that something was
+            posted. With zero, the messages are sent after the reply, which then mentions only known
+            obstacles.
+
+    Returns:
+        The amended reply, or the original one if the database cannot be read.
+    """
+    started_at = clock.now()
+    channels = {message: ChannelRef.parse(message.address) for message in posts if message.at <= started_at}
+    due = [message for message, channel in channels.items() if not (channel.is_role or channel.is_events)]
+    in_channels = [message for message in due if not channels[message].is_private]
+
+    # A reply that says "Posted" is worth delaying until that is known to be true.
+    edits = {message for message in in_channels if message.is_edit}
     says_posted = bool(edits) or any(map(_says_posted, reply.blocks))
-    by, channels_by = began + patience, began + patience * (3 if says_posted else 1)
+    private_deadline = started_at + patience
+    channel_deadline = started_at + patience * (3 if says_posted else 1)
 
-    def look(tx: T) -> tuple[list[Outage], dict[QueuedMessage, PendingDelivery], bool]:
-        away = [each for each in tx.outages() if any(post.address.startswith(each.place) for post in due)]
-        unposted = {
-            post: each
-            for post in in_channels
-            if (each := tx.unposted(post)) and (_outage_of(each, away) or not _rests(each, clock.now()))
+    def read_status(tx: T) -> tuple[list[Outage], dict[QueuedMessage, PendingDelivery], bool]:
+        outages = [
+            outage
+            for outage in tx.outages()
+            if any(message.address.startswith(outage.place) for message in due)
+        ]
+        pending = {
+            message: delivery
+            for message in in_channels
+            if (delivery := tx.unposted(message))
+            and (_outage_of(delivery, outages) or not _rests(delivery, clock.now()))
         }
-        private = (tx.unposted(post) for post in due if places[post].is_private)
-        is_open = is_tried(unposted.values(), channels_by) or is_tried(private, by)
-        return away, unposted, is_open and not away
+        private = (tx.unposted(message) for message in due if channels[message].is_private)
+        should_wait = has_attempt_before(pending.values(), channel_deadline) or has_attempt_before(
+            private, private_deadline
+        )
+        return outages, pending, should_wait and not outages
 
-    def is_tried(messages: Iterable[PendingDelivery | None], end: datetime) -> bool:
-        """Whether one of them is tried between now and `end`."""
-        return clock.now() < end and any(
-            each and not each.trouble and (each.until is None or each.until < end) for each in messages
+    def has_attempt_before(messages: Iterable[PendingDelivery | None], deadline: datetime) -> bool:
+        """Return whether any of the messages will be attempted between now and the deadline."""
+        return clock.now() < deadline and any(
+            delivery and not delivery.trouble and (delivery.until is None or delivery.until < deadline)
+            for delivery in messages
         )
 
     try:
-        away, unposted, is_open = await store.read(look)
-        while is_open:
+        outages, pending, should_wait = await store.read(read_status)
+        while should_wait:
             await asyncio.sleep(_LOOK)
-            away, unposted, is_open = await store.read(look)
+            outages, pending, should_wait = await store.read(read_status)
     except UnavailableError:
-        return reply  # What it says was stored.
+        return reply  # The command was committed, so its reply is still true.
     if not patience:
-        unposted = {
-            post: each
-            for post, each in unposted.items()
-            if each.trouble or each.held or _outage_of(each, away)
+        pending = {
+            message: delivery
+            for message, delivery in pending.items()
+            if delivery.trouble or delivery.held or _outage_of(delivery, outages)
         }
-    if edits and edits <= unposted.keys():
+    if edits and edits <= pending.keys():
         blocks = (
             replace(block, text=_only_saved(block.text)) if isinstance(block, Paragraph) else block
             for block in reply.blocks
         )
         reply = replace(reply, blocks=tuple(blocks))
-    everywhere = unposted.keys() == set(in_channels)
+    none_posted = pending.keys() == set(in_channels)
     return with_unposted(
-        reply, [*unposted.values()], away, clock.now(), store.capabilities, everywhere=everywhere
+        reply, [*pending.values()], outages, clock.now(), store.capabilities, everywhere=none_posted
     )
 
 
 def _rests(edit: PendingDelivery, at: datetime) -> bool:
-    """Its card was edited a moment ago, so the channel takes edits. Nobody should wait for the next one."""
+    """Return whether an edit only waits for the interval between edits, which is not worth waiting for."""
     return edit.may_rest and edit.until is not None and at < edit.until <= at + CARD_EDIT_INTERVAL
 
 
@@ -149,34 +177,48 @@ def with_unposted(
     *,
     everywhere: bool,
 ) -> Reply:
-    """ "Posted" means posted. `everywhere`: no channel has got anything."""
-    troubles = {each.address: trouble for each in unposted if (trouble := each.trouble or each.held)}
-    parked = {each.address for each in unposted if each.is_given_up}
-    waiting = {each.address: each for each in unposted if each.address not in troubles}
-    is_wrong = bool(unposted) and everywhere and any(map(_says_posted, reply.blocks))
+    """Add notes about undelivered messages to a reply, and correct its "Posted" if nothing was posted.
+
+    Args:
+        reply: The handler's reply.
+        pending: The status of each message that has not arrived.
+        outages: The outages that affect the command's messages.
+        now: The current time.
+        capabilities: The platforms' capabilities, which determine the suggested remedies.
+        none_posted: Whether no channel has received anything.
+    """
+    failures = {
+        delivery.address: reason for delivery in unposted if (reason := delivery.trouble or delivery.held)
+    }
+    dead_letters = {delivery.address for delivery in unposted if delivery.is_given_up}
+    waiting = {delivery.address: delivery for delivery in unposted if delivery.address not in failures}
+    needs_correction = bool(unposted) and everywhere and any(map(_says_posted, reply.blocks))
     notes = [
         *(
-            explain(trouble, ChannelRef.parse(address), capabilities, is_given_up=address in parked)
-            for address, trouble in troubles.items()
+            explain(reason, ChannelRef.parse(address), capabilities, is_given_up=address in dead_letters)
+            for address, reason in failures.items()
         ),
-        *(_outage_note(outage, at) for outage in {each.platform: each for each in away}.values()),
+        *(_outage_note(outage, at) for outage in {delivery.platform: delivery for delivery in away}.values()),
         *(
-            _waiting_note(each, at)
-            for each in waiting.values()
-            # A few seconds are only worth a word if the answer would have said "Posted".
-            if not _outage_of(each, away) and (is_wrong or (each.until or at) - at > timedelta(minutes=1))
+            _waiting_note(delivery, at)
+            for delivery in waiting.values()
+            # A short delay is mentioned only if the reply would have said "Posted".
+            if not _outage_of(delivery, away)
+            and (needs_correction or (delivery.until or at) - at > timedelta(minutes=1))
         ),
     ]
-    if not is_wrong:
+    if not needs_correction:
         return replace(reply, blocks=(*reply.blocks, *map(Paragraph, notes)))
-    word = Text("Not posted:") if parked == troubles.keys() and not waiting else Text("Not posted yet:")
+    label = (
+        Text("Not posted:") if dead_letters == failures.keys() and not waiting else Text("Not posted yet:")
+    )
     blocks: list[Block] = []
-    for place, block in enumerate(reply.blocks):
+    for index, block in enumerate(reply.blocks):
         if _says_posted(block):
-            rest = reply.blocks[place + 1 :]
-            # If it was refused, nobody can vote: the rest of the answer would mislead.
+            rest = reply.blocks[index + 1 :]
+            # Nobody can vote on a refused poll, so the rest of the reply would mislead.
             blocks += (
-                replace(block, word=word),
+                replace(block, word=label),
                 *map(Paragraph, notes),
                 *(rest if waiting else _cancel_buttons(rest)),
             )
@@ -188,11 +230,18 @@ def with_unposted(
 def explain(
     trouble: str, channel: ChannelRef, capabilities: CapabilityRegistry, *, is_given_up: bool
 ) -> Text:
-    """Why a message was refused, and the cure on this platform. `is_given_up`: we do not try again by ourselves."""
-    hindrance, reason = split_trouble(trouble)
+    """Explain why a message was refused, and how to fix that on its platform.
+
+    Args:
+        failure_reason: The stored `GatewayError.failure_reason`.
+        channel: The message's destination.
+        capabilities: The platforms' capabilities.
+        is_dead_letter: Whether the message is no longer retried automatically.
+    """
+    failure, detail = split_trouble(trouble)
     platform, declared = platform_name(channel.platform), capabilities.get(channel)
-    match hindrance:
-        case _ if hindrance in HELD and is_given_up:
+    match failure:
+        case _ if failure in HELD and is_given_up:
             return Text(
                 "I could not post in {channel} for a month. Let me post there first.", channel=channel
             )
@@ -227,14 +276,14 @@ def explain(
                 "{platform} blocked my message in {channel}: “{reason}”. Change the words, or ask a moderator.",
                 platform=platform,
                 channel=channel,
-                reason=reason,
+                reason=detail,
             )
         case DeliveryFailure.UNFIT:
             return Text(
                 "{platform} does not take my message in {channel}: “{reason}”. Tell the person who runs me.",
                 platform=platform,
                 channel=channel,
-                reason=reason,
+                reason=detail,
             )
         case DeliveryFailure.CLOSED:
             return Text("{channel} refuses my messages. Check that this address is right.", channel=channel)
@@ -245,24 +294,27 @@ def explain(
                 "Did my message arrive in {channel}? Look there before you post it again.", channel=channel
             )
         case _:
-            return Text("I cannot post in {channel}: {trouble}.", channel=channel, trouble=reason)
+            return Text("I cannot post in {channel}: {trouble}.", channel=channel, trouble=detail)
 
 
 def can_be_posted_again(trouble: str, *, is_given_up: bool) -> bool:
-    """Whether **Post again** can help, once the cure is done. In an archived channel we go on trying by ourselves."""
-    hindrance, _ = split_trouble(trouble)
-    return hindrance not in _IN_VAIN or (hindrance in HELD and is_given_up)
+    """Return whether to offer **Post again** for a refused message.
+
+    It is not offered where it cannot help, or while an archived channel is still being retried automatically.
+    """
+    failure, _ = split_trouble(trouble)
+    return failure not in _IN_VAIN or (failure in HELD and is_given_up)
 
 
 def _outage_of(message: PendingDelivery, away: Iterable[Outage]) -> Outage | None:
-    return next((each for each in away if message.address.startswith(each.place)), None)
+    return next((outage for outage in away if message.address.startswith(outage.place)), None)
 
 
 def _outage_note(outage: Outage, at: datetime) -> Text:
-    silent = Text(
+    problem = Text(
         "{platform} does not answer now. I post this there as soon as it does.", platform=outage.platform
     )
-    return Text("{said} {sentence}", said=silent, sentence=_next_try(outage.until, at))
+    return Text("{said} {sentence}", said=problem, sentence=_next_try(outage.until, at))
 
 
 def _waiting_note(message: PendingDelivery, at: datetime) -> Text:
@@ -285,7 +337,9 @@ def _says_posted(block: Block) -> TypeGuard[StatusLine]:
 
 
 def _cancel_buttons(blocks: Sequence[Block]) -> tuple[ButtonRow, ...]:
-    """The **Undo** of a question that was just asked."""
+    """Return the **Undo** button of a poll that was just opened, relabelled as **Cancel poll**."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
-    undo = [replace(each, label=Text("Cancel poll")) for each in buttons if (UNDO, "yes") in each.values]
+    undo = [
+        replace(button, label=Text("Cancel poll")) for button in buttons if (UNDO, "yes") in button.values
+    ]
     return (ButtonRow(tuple(undo)),) if undo else ()

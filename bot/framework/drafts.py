@@ -1,4 +1,7 @@
-"""Drafts: what was typed or chosen before a form, a question or the next page. And the last step, for typed `undo`."""
+"""Drafts: arguments that are saved while a form, a confirmation or a further page is pending.
+
+Drafts also hold each user's most recent **Undo** button, for the typed command `undo`.
+"""
 
 from __future__ import annotations
 
@@ -29,17 +32,17 @@ from bot.ports import Draft, Store, T
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 
 _LINK: Final = f"{KEY_MARK}link"
-"""The link to the message that the command is about. The form does not send it back."""
+"""The draft value with the link to the message that the command is about. Forms do not send it back."""
 
 _MENTIONED: Final = f"{KEY_MARK}mentioned"
-"""The accounts that are mentioned. The form does not send them back."""
+"""The draft value with the mentioned accounts. Forms do not send them back."""
 
 _CARRIED: Final = 40
-"""Characters that a button has room for, beside the key of a draft."""
+"""The characters that fit into a button's payload beside the key of a draft."""
 
 
 def too_old(path: str) -> CommandError:
-    """There is no such draft of theirs any more. `path`: what they pressed."""
+    """Make the error for a draft that has expired or belongs to another user. `path` is that of the button."""
     if path == MORE:
         text = Text("This answer is too old, or somebody else's. Please use the command again.")
     else:
@@ -53,7 +56,17 @@ def save_draft(
     given: Mapping[str, str],
     carries: Iterable[tuple[str, str]] = (),
 ) -> str:
-    """Writes a draft of what was given so far, and of what its window `carries`; returns its key."""
+    """Save a command's arguments in a draft. This needs a writing transaction.
+
+    Args:
+        ctx: The context. If its request continues a draft, that draft is replaced.
+        signature: The command's signature.
+        arguments: The unparsed values, by parameter name. Secret ones are left out.
+        hidden_values: Further values that the form needs back, but does not show.
+
+    Returns:
+        The key of the draft.
+    """
     key = ctx.request.draft or ctx.generate_key()
     values = draft_values(ctx.request, spec, given) | dict(carries)
     ctx.tx.keep_draft(key, Draft(str(ctx.request.actor), spec.path, values), ctx.now)
@@ -61,23 +74,27 @@ def save_draft(
 
 
 def draft_values(request: Request, spec: CommandSignature, given: Mapping[str, str]) -> dict[str, str]:
-    """What a draft stores of a request. What may be secret is left out."""
+    """Return the values that a draft stores for a request.
+
+    Typed secrets are left out, and entity keys from a button are prefixed with `KEY_MARK`. The request's
+    permalink and mentions are added, because a form does not send them back.
+    """
     if request.source is RequestSource.PRESS:
-        by_key = {param.name for param in spec.params if param.is_key}
-        values = {name: KEY_MARK + value if name in by_key else value for name, value in given.items()}
+        key_params = {param.name for param in spec.params if param.is_key}
+        values = {name: KEY_MARK + value if name in key_params else value for name, value in given.items()}
     else:
         values = {name: value for name, value in given.items() if name not in secrets_of(spec)}
     kinds = ((param.name, param.kind) for param in spec.params if param.name in values)
     values |= {name: kind.stored(values[name]) for name, kind in kinds if isinstance(kind, LongTextParam)}
     if request.known.permalink:
         values[_LINK] = request.known.permalink
-    if mentioned := _mentioned(request.known, values):
-        values[_MENTIONED] = mentioned
+    if mentions := _mentioned(request.known, values):
+        values[_MENTIONED] = mentions
     return values
 
 
 def secrets_of(spec: CommandSignature) -> Collection[str]:
-    """The names of the parameters that may be secret."""
+    """Return the names of the parameters whose values may be secret, and are therefore not saved in drafts."""
     return {param.name for param in spec.params if isinstance(param.kind, TextParam) and not param.kind.keep}
 
 
@@ -90,13 +107,16 @@ def has_secrets(signature: CommandSignature) -> bool:
 
 
 def secret_values(spec: CommandSignature, given: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
-    """What may be secret is on the button, not in the draft. What is too long for it is asked for again."""
-    secret = [(name, value) for name, value in given.items() if name in secrets_of(spec)]
-    return tuple((name, value) for name, value in secret if len(quote(value)) <= _CARRIED)
+    """List the secret arguments that a button carries instead of the draft.
+
+    A value that is too long for the button is omitted, so the user is asked for it again.
+    """
+    secrets = [(name, value) for name, value in given.items() if name in secrets_of(spec)]
+    return tuple((name, value) for name, value in secrets if len(quote(value)) <= _CARRIED)
 
 
 def _mentioned(known: PlatformInfo, values: Mapping[str, str]) -> str:
-    """Each mention in these values, whom it means, and what the platform said of them."""
+    """Return the mentions in the values as JSON, with the platform's details of each account, or "" if none."""
     mentions = [
         [
             word,
@@ -112,18 +132,19 @@ def _mentioned(known: PlatformInfo, values: Mapping[str, str]) -> str:
 
 
 def _remembered(known: PlatformInfo, mentioned: str) -> PlatformInfo:
-    """The form may mention others besides."""
-    kept = json.loads(mentioned or "[]")
-    people: list[tuple[Any, ...]] = [(word, AccountRef.parse(ref), *more) for word, ref, *more in kept]
+    """Add a draft's mentions to those of the submitted form, which take precedence."""
+    rows = json.loads(mentioned or "[]")
+    people: list[tuple[Any, ...]] = [(word, AccountRef.parse(ref), *more) for word, ref, *more in rows]
     if not people:
         return known
-    own = cast(MutableMapping[str, AccountRef], known.mentions)
+    current = cast(MutableMapping[str, AccountRef], known.mentions)
     return replace(
         known,
-        mentions=ChainMap(own, {word: account for word, account, *_ in people}),
+        mentions=ChainMap(current, {word: account for word, account, *_ in people}),
         names={account: name for _, account, name, *_ in people if name} | dict(known.names),
-        bots=known.bots | {account for _, account, _, bot, _ in people if bot},
-        deactivated=known.deactivated | {account for _, account, _, _, gone in people if gone},
+        bots=known.bots | {account for _, account, _, is_bot, _ in people if is_bot},
+        deactivated=known.deactivated
+        | {account for _, account, _, _, is_deactivated in people if is_deactivated},
     )
 
 
@@ -141,23 +162,22 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
 
 
 def continued(request: Request, draft: Draft) -> Request:
-    """The form that was sent, with the values of its draft."""
-    given = {**draft.given, **fields_to_arguments(request.given)}
-    link = given.pop(_LINK, request.known.permalink)
-    known = replace(_remembered(request.known, given.pop(_MENTIONED, "")), permalink=link)
-    return replace(request, path=draft.path, given=given, known=known)
+    """Return a submitted form's request, completed with the values in its draft."""
+    arguments = {**draft.given, **fields_to_arguments(request.given)}
+    link = arguments.pop(_LINK, request.known.permalink)
+    info = replace(_remembered(request.known, arguments.pop(_MENTIONED, "")), permalink=link)
+    return replace(request, path=draft.path, given=arguments, known=info)
 
 
 def reopened(request: Request, draft: Draft, key: str) -> Request:
-    """The request in a draft, with the values of the button that was pressed."""
+    """Return the request that a draft holds, with the values of the clicked button added."""
     added = {name: value for name, value in request.given.items() if name != "draft"}
-    if request.path == MORE:  # What it adds is the page of the message, not for the command.
+    if request.path == MORE:  # Its `page` value selects a page of the reply, and is not an argument.
         added = {}
     return continued(replace(request, given=added, draft=key, source=RequestSource.FORM), draft)
 
 
 def _undo_in(blocks: Iterable[Block]) -> Button | None:
-    """The button of the opposite command."""
     for block in blocks:
         if isinstance(block, ButtonRow):
             for button in block.buttons:
@@ -166,22 +186,29 @@ def _undo_in(blocks: Iterable[Block]) -> Button | None:
     return None
 
 
-@lru_cache(maxsize=64)  # All who vote on a poll have the same one.
+@lru_cache(maxsize=64)  # Everyone who votes in a poll gets the same button.
 def _step(back: Button | None) -> str:
     return serialize_reply(Reply((ButtonRow((back,) if back else ()),)))
 
 
 def keep_undo(ctx: CommandContext[T], reply: Reply) -> None:
-    """Stores how the last step can be undone. A step without Undo replaces the one before, too."""
-    step = _step(_undo_in(reply.blocks) or reply.otherwise)
+    """Save a reply's **Undo** button for the typed command `undo`. A reply without one clears the previous button."""
+    serialized = _step(_undo_in(reply.blocks) or reply.otherwise)
     account = str(ctx.account)
     key = _undo_key(account, ctx.group_or_none.id if ctx.group_or_none else 0)
-    ctx.tx.keep_draft(key, Draft(account, "undo", {"step": step}), ctx.now)
+    ctx.tx.keep_draft(key, Draft(account, "undo", {"step": serialized}), ctx.now)
 
 
 def last_undo(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
-    """The button that takes back what the person did last in these groups, if it has one; 0 is outside of all groups.
-    None: they did nothing lately. Of two steps at the same moment, the one in the first group is the last."""
+    """Return the **Undo** button of the caller's most recent change.
+
+    Args:
+        ctx: The caller's context.
+        group_ids: The groups to consider, with 0 for changes outside any group. The earlier group wins a tie.
+
+    Returns:
+        The button, an empty tuple if that change cannot be undone, or None if there is no recent change.
+    """
     account = str(ctx.account)
     keys = [_undo_key(account, group_id) for group_id in group_ids]
     drafts = [draft for key in keys if (draft := ctx.tx.draft(key, account, ctx.now))]
@@ -198,7 +225,11 @@ def _undo_key(account: str, group_id: int) -> str:
 
 
 def remember(ctx: CommandContext[T], reply: Reply) -> None:
-    """Stores the answer to what was changed, for a request that comes again, and how to undo it."""
+    """Store the reply to a command that wrote, for a redelivered request and for the typed command `undo`.
+
+    This also emits `ProfileSeen` if the caller's profile has changed, and `ButtonClicked` for a button or a
+    form in a private conversation.
+    """
     request = ctx.request
     if isinstance(request.actor, AccountRef) and has_changed(request.actor, ctx.person, request.known):
         ctx.emit(ProfileSeen(request.actor))

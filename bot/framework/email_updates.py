@@ -1,4 +1,4 @@
-"""What members without a chat are told by e-mail, where others read it in a channel: results, minutes, and the week."""
+"""Email updates: results, minutes and weekly digests for members who do not read the group's channel."""
 
 from __future__ import annotations
 
@@ -12,44 +12,50 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
 
 GROUP_MARK: Final = "~"
-"""Before the id of a group, where a link has it in place of an address: private groups may have none."""
+"""The prefix of a group's id in a link, in place of a web address, which a private group may not have."""
 
 
 @frozen(kw_only=True)
 class EmailUpdate:
-    """One thing that happened in a group. Each reader is told it once, and again if its `gist` changes."""
+    """One piece of news from a group. Each recipient gets it once, and again if its `gist` changes."""
 
     key: str
+    """Identifies the update, so that it is not sent twice."""
     at: datetime
     title: LazyText
     subject: LazyText
-    """Of the e-mail, if nothing waits for the reader."""
+    """The subject of the email, unless the recipient also has pending items."""
     gist: LazyText
+    """The essential content. If it changes, the update is sent again."""
     blocks: tuple[Block, ...]
-    """Below the title. They say nothing about the reader where it `is_public`."""
+    """The body below the title. If `is_public` is set, it says nothing about the recipient."""
     button: Button
-    """Shows the thing."""
+    """The button that shows the entity."""
     group: int
     short: str = ""
-    """The id of its page, such as D-2."""
+    """The short id of its web page, such as D-2."""
     poll: str = ""
     """The short id of the poll whose result it is. The delivery log lists it under that id."""
     is_public: bool = False
-    """Everybody may read all of it, so its e-mail can be forwarded."""
+    """Whether all of it is public, so that the email can safely be forwarded."""
     brief: LazyText | None = None
-    """All of it in one line, for the week."""
+    """The update in one line, for the weekly digest."""
     section: SummarySection | None = None
-    """Where it stands in the week. None: it is the week."""
+    """Its section of the weekly digest, or None if it is the digest itself."""
     asks: bool = False
-    """A "yes" in answer to its e-mail could mean this."""
+    """Whether a reply of "yes" to the email could refer to this update."""
     covers: frozenset[str] = frozenset()
-    """The keys of other news that it sums up."""
+    """The keys of the other updates that it summarises."""
 
     @property
     def is_summary(self) -> bool:
+        """Whether this is the weekly digest."""
         return self.section is None
 
 
 def link_title(title: TextArg, group_id: int, short: str) -> TextArg:
-    """A title that leads to the page of its thing. In an e-mail: to the public one, or by the reader's own link."""
+    """Link a title to its entity's page, or return it unchanged if there is no short id.
+
+    In an email, the link leads to the public page or uses the recipient's personal link.
+    """
     return Link(title, MessageRef(ChannelRef.for_page(f"{GROUP_MARK}{group_id}"), short)) if short else title

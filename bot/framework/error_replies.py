@@ -1,25 +1,39 @@
-"""How the engine words what it cannot do: refusals, faults of ours, and rights that are missing."""
+"""The wording of the engine's errors: refused commands, missing permissions, outages and bugs."""
 
 from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
-
-from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.errors import CommandError, ErrorCode, FieldError, not_found
+from bot.blocks import Block
+from bot.blocks import Button
+from bot.blocks import ButtonRow
+from bot.blocks import Paragraph
+from bot.errors import CommandError
+from bot.errors import ErrorCode
+from bot.errors import FieldError
+from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP
-from bot.i18n import Code, LazyText, Text, join_and, verbatim
-from bot.models.interactions import Reply, RequestSource, UserLocale
+from bot.i18n import Code
+from bot.i18n import LazyText
+from bot.i18n import Text
+from bot.i18n import join_and
+from bot.i18n import verbatim
+from bot.models.interactions import Reply
+from bot.models.interactions import RequestSource
+from bot.models.interactions import UserLocale
 from bot.models.members import Role
 from bot.ports import UnavailableError
 from bot.rendering.phrases import join_lines
 
 _SHOWN = 60
-"""Characters of what is no command."""
+"""The characters of an unknown command that are quoted."""
 _LONGEST = 200
-"""Characters of a line that is shown to be typed instead."""
+"""The length of the longest line that is suggested instead."""
+_FEW = 4
+"""The number of names that one sentence may list."""
+_BUTTONS = 10
+"""The number of groups that are offered as buttons."""
 
 
 def unknown_command_error(
@@ -46,23 +60,24 @@ def unknown_command_error(
 
 
 def busy_reply(reader: UserLocale, trouble: UnavailableError) -> Reply:
+    """Render the reply for a database that is unavailable."""
     text = Text("Convenor cannot reach its database right now. Nothing was changed. Please try again soon.")
     return Reply((Paragraph(trouble.told or text),), ErrorCode.BUSY, reader=reader)
 
 
 def unsure_reply(reader: UserLocale, look: Button) -> Reply:
-    """`look` shows whether it was done."""
+    """Render the reply for a commit whose outcome is unknown. `details_button` shows the current state."""
     text = Text("I cannot tell whether this was done. Please look before you try again.")
     return Reply((Paragraph(text), ButtonRow((look,))), ErrorCode.BUSY, reader=reader)
 
 
 def reference_of(key: str) -> str:
-    """What a person can read out to an operator, made of a random key."""
+    """Derive a six-character reference from a random key, for a user to quote to the operator."""
     return "".join(filter(str.isalnum, key))[:6].upper()
 
 
 def fault_reply(reference: str, reader: UserLocale) -> Reply:
-    """A fault of ours; the log says more under the same reference."""
+    """Render the reply for a bug. The log has the details under the same reference."""
     text = Text(
         "Something went wrong. Nothing was changed. Please try again. Reference: {reference}",
         reference=reference,
@@ -71,20 +86,21 @@ def fault_reply(reference: str, reader: UserLocale) -> Reply:
 
 
 def all_faults(faults: tuple[FieldError, ...]) -> LazyText:
+    """Return the text of a single field error, or else a sentence that counts them."""
     return faults[0].text if len(faults) == 1 else Text("{count} things do not fit.", count=len(faults))
 
 
 def refusal_reply(refusal: CommandError, reader: UserLocale) -> Reply:
-    """The refusal as an answer: what is wrong and what to do. Of several faults each has the name of its parameter."""
+    """Render a `CommandError` with its buttons. Several field errors are each prefixed with their parameter."""
     texts: Sequence[LazyText] = [refusal.text]
     if len(refusal.faults) == 1:
         texts = [refusal.faults[0].text]
     elif refusal.faults:
         texts = [
-            Text("{name} {fault}", name=Code(f"{fault.field}:"), fault=fault.text)
-            if fault.field
-            else fault.text
-            for fault in refusal.faults
+            Text("{name} {fault}", name=Code(f"{field_error.field}:"), fault=field_error.text)
+            if field_error.field
+            else field_error.text
+            for field_error in refusal.faults
         ]
     blocks: tuple[Block, ...] = tuple(map(Paragraph, texts))
     if refusal.buttons:
@@ -93,12 +109,21 @@ def refusal_reply(refusal: CommandError, reader: UserLocale) -> Reply:
 
 
 def way_out(ctx: CommandContext[Any], label: Text, path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
-    """The way out of a refusal, where there is such a command."""
+    """Make a button to offer with an error.
+
+    Returns:
+        The button, or an empty tuple if no installed feature has a command with this path.
+    """
     return (Button(label, path, values),) if path in ctx.registry.commands else ()
 
 
 def no_group_error(ctx: CommandContext[Any], named: str) -> CommandError:
-    """There is no group here, or none of that name."""
+    """Make the error for a command that needs a group when none could be determined.
+
+    Args:
+        ctx: The caller's context.
+        group_name: The `group` argument, or "" if there was none.
+    """
     if named and ctx.request.source is not RequestSource.PRESS and not named.startswith(KEY_MARK):
         return not_found(
             Text(
@@ -108,33 +133,27 @@ def no_group_error(ctx: CommandContext[Any], named: str) -> CommandError:
             )
         )
     if not ctx.request.channel.is_private:
-        # Who has a group may want to add this channel to it: that is offered there, too.
-        path = "manage" if ctx.tx.own_groups(ctx.account) else "group create"
-        start = way_out(ctx, Text("Start a group"), path) if ctx.request.known.may_start else ()
-        return not_found(Text("No group meets in this channel."), *start)
-    if mine := ctx.tx.own_groups(ctx.account):
+        # Anyone who has a group may want to add this channel to it, which `manage` also offers.
+        path = "manage" if ctx.tx.list_own_group_names(ctx.account) else "group create"
+        buttons = way_out(ctx, Text("Start a group"), path) if ctx.request.known.may_start else ()
+        return not_found(Text("No group meets in this channel."), *buttons)
+    if own_groups := ctx.tx.list_own_group_names(ctx.account):
         text = Text("Which group do you mean?")
-        answers = tuple((verbatim(name), name) for name in mine[:_BUTTONS])
-        return CommandError(text, ErrorCode.NOT_FOUND, (FieldError(GROUP, text, answers),))
+        suggestions = tuple((verbatim(name), name) for name in own_groups[:_BUTTONS])
+        return CommandError(text, ErrorCode.NOT_FOUND, (FieldError(GROUP, text, suggestions),))
     return not_found(Text("You are in no group yet. Type this in the channel of a group."))
 
 
 def role_needed(ctx: CommandContext[Any], least: Role) -> LazyText:
-    """Names those who may, if they are few."""
+    """Explain that a command needs at least `min_role`, and name those who have it if they are few."""
     if least.rank < Role.FACILITATOR.rank:
         return Text("Observers can watch, but not do this. A coordinator can change your role.")
-    names = ctx.tx.in_role(ctx.group.id, least)
-    few = join_and(*names) if 0 < len(names) <= _FEW else None
+    names = ctx.tx.list_officer_names(ctx.group.id, least)
+    listed = join_and(*names) if 0 < len(names) <= _FEW else None
     if least is Role.COORDINATOR:
-        if few:
-            return Text("Only a coordinator can do this: {names}.", names=few)
+        if listed:
+            return Text("Only a coordinator can do this: {names}.", names=listed)
         return Text("Only a coordinator can do this.")
-    if few:
-        return Text("Only a facilitator or a coordinator can do this: {names}.", names=few)
+    if listed:
+        return Text("Only a facilitator or a coordinator can do this: {names}.", names=listed)
     return Text("Only a facilitator or a coordinator can do this.")
-
-
-_FEW = 4
-"""Names in one sentence."""
-_BUTTONS = 10
-"""Groups among which one can choose at once."""

@@ -14,12 +14,12 @@ from bot.models.interactions import Reply
 
 @frozen
 class Event:
-    """Something that concerns other features. A feature may declare its own."""
+    """The base of all events. A feature may declare its own."""
 
 
 @frozen
 class GroupCreated(Event):
-    """There is a new group in this time zone."""
+    """The event that a group was created."""
 
     group_id: int
     zone: str
@@ -27,44 +27,44 @@ class GroupCreated(Event):
 
 @frozen
 class GroupZoneChanged(Event):
-    """The caller's group has a new time zone."""
+    """The event that the context's group has a new time zone."""
 
     zone: str
 
 
 @frozen
 class GroupClosing(Event):
-    """The caller's group is about to close for good. Its record still takes entries."""
+    """The event that the context's group is about to close permanently. Its audit log still accepts entries."""
 
 
 @frozen
 class ChannelAdded(Event):
-    """A channel became a home of the group: what is going on is shown there, too."""
+    """The event that a channel was added to the group. Features post their current cards there."""
 
     channel: str
 
 
 @frozen
 class MemberLeft(Event):
-    """Others have to take over what this participant did."""
+    """The event that a member has left the group, so that their duties must be reassigned."""
 
     participant: int
 
 
 @frozen(kw_only=True)
 class MembersRemoved(Event):
-    """A coordinator removed these participants. `MemberLeft` was told of each of them before."""
+    """The event that a coordinator removed members. `MemberLeft` has already been emitted for each."""
 
     participants: tuple[int, ...]
     never: bool
-    """They never belonged here: what they did in open polls does not count."""
+    """Whether they should never have been members. Their contributions to open polls then do not count."""
     cancels: bool
-    """What they posted is cancelled, too."""
+    """Whether what they posted is cancelled as well."""
 
 
 @frozen
 class MembershipClaimed(Event):
-    """Somebody who had let themselves in has the seat that waited for them: participant `old` is `new` now."""
+    """The event that a person who had joined by themselves took over the membership created for them."""
 
     old: int
     new: int
@@ -72,27 +72,29 @@ class MembershipClaimed(Event):
 
 @frozen
 class FirstCommandUsed(Event):
-    """Somebody without a seat uses a command in a group, or somebody whom others added uses their first one. Features
-    may return a greeting."""
+    """The event that a non-member, or a member who was added by others, makes their first change in a group.
+
+    Listeners may return a greeting.
+    """
 
     path: str
-    """Of the command that they use."""
+    """The path of the command."""
 
 
 @frozen
 class MembersChanged(Event):
-    """These participants joined, or their role, stakeholder group or absences changed."""
+    """The event that members joined, or that their role, stakeholder group or absences changed."""
 
     participants: tuple[int, ...]
     by_role: bool = False
-    """They have a role of the group, so they can also vote in polls that are open."""
+    """Whether they are members through a platform role, which also lets them vote in polls that are already open."""
     since: datetime | None = None
-    """On the server since then: they cannot vote in polls that opened before."""
+    """When they joined the server. They cannot vote in polls that opened earlier."""
 
 
 @frozen
 class ActionItemChanged(Event):
-    """An action that follows up a poll, such as P-1.7, was added, done, cancelled or opened again."""
+    """The event that an action item for a poll, such as P-1.7, was added, completed, cancelled or reopened."""
 
     group_id: int
     poll: str
@@ -100,7 +102,7 @@ class ActionItemChanged(Event):
 
 @frozen
 class SuspensionEnded(Event):
-    """The action items that were suspended with this decision are followed up again, or cancelled."""
+    """The event that the action items suspended with a decision are resumed or, with `cancel`, cancelled."""
 
     decision_key: str
     cancel: bool = False
@@ -108,26 +110,26 @@ class SuspensionEnded(Event):
 
 @frozen
 class ButtonPressed(Event):
-    """Somebody changed something by a button in their private conversation. `reply` is the answer."""
+    """The event that a button or form in a private conversation changed something. `reply` is the answer."""
 
     reply: Reply
 
 
 @frozen
 class DatabaseRestored(Event):
-    """The database is a copy. What people did `since` then is lost."""
+    """The event that the database was restored from a backup. Changes after `since` are lost."""
 
     since: datetime
 
 
 @frozen
 class EntityMissing(Event):
-    """Somebody pressed a button of a thing that is not there. A feature may say why."""
+    """The event that a clicked button refers to an entity that does not exist. Listeners may explain why."""
 
 
 @frozen
 class ProposalPosted(Event):
-    """Somebody has posted a proposal. A feature may return a question, which they answer by `words answer`."""
+    """The event that a proposal was posted. Listeners may return a question for the proposer."""
 
     poll_id: int
 
@@ -139,15 +141,15 @@ class PollEnding(StrEnum):
     FAILED = "failed"
     WITHDRAWN = "withdrawn"
     HEARD = "heard"
-    """People commented, and nobody voted."""
+    """It collected comments instead of votes."""
 
 
 @frozen(kw_only=True)
 class PollEnded(Event):
-    """A poll is over. Called after it was written down."""
+    """The event that a poll has ended. It is emitted after the result has been stored."""
 
     key: str
     short: str
-    """As people type it: P-12."""
+    """The id that users type, such as P-12."""
     group_id: int
     ending: PollEnding

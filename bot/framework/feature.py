@@ -5,42 +5,53 @@ refer to entities by kind.
 """
 
 from __future__ import annotations
-
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import KW_ONLY, field
-from datetime import datetime, timedelta
+from collections.abc import Callable
+from collections.abc import Mapping
+from collections.abc import Sequence
+from dataclasses import KW_ONLY
+from dataclasses import field
+from datetime import datetime
+from datetime import timedelta
 from enum import StrEnum
-from typing import Any, Final, Generic
-
-from bot.blocks import Block, Button
+from typing import Any
+from typing import Final
+from typing import Generic
+from bot.blocks import Block
+from bot.blocks import Button
 from bot.errors import CommandError
 from bot.framework.commands import Command
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
+from bot.framework.context import MessageContext
 from bot.framework.events import Event
 from bot.framework.hooks import Hook
 from bot.framework.summaries import PrivilegedAct
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
-from bot.models.interactions import Form, MessageContent, Reply, Suggestion
+from bot.i18n import LazyText
+from bot.i18n import Text
+from bot.models.interactions import Form
+from bot.models.interactions import MessageContent
+from bot.models.interactions import Reply
+from bot.models.interactions import Suggestion
 from bot.ports import T
 
-# Commands and things
+# Commands and entities
 
 
 SuggestionFilter = Callable[[Any], bool]
-"""Whether something is worth suggesting where it is asked for."""
+"""A predicate that tells whether an entity should be suggested for a parameter."""
 
 
 def accept_all(record: Any) -> bool:
-    """Everything suits a command that only looks."""
+    """Return True for any entity. This is the `SuggestionFilter` that filters nothing."""
     return True
 
 
 Guard = Callable[[CommandContext[Any], Any], object]
-"""(ctx, thing): raises CommandError if a command cannot be used on the thing now. Its handler calls it, too."""
+"""`(ctx, entity)`: raises `CommandError` if a command cannot be used on the entity now. The handler calls it too."""
 
 
 def passes_guard(guard: Guard, ctx: CommandContext[Any], thing: Any) -> bool:
+    """Return whether a guard accepts an entity, instead of raising its `CommandError`."""
     try:
         guard(ctx, thing)
     except CommandError:
@@ -50,12 +61,12 @@ def passes_guard(guard: Guard, ctx: CommandContext[Any], thing: Any) -> bool:
 
 @frozen
 class JoinPrompt:
-    """What a non-member is told who uses a command for members."""
+    """The messages for a non-member who uses a command that requires membership."""
 
     refusal: Text
     """Why they are asked to join."""
     deferral: Text
-    """That the command will be executed once a coordinator has admitted them."""
+    """The notice that the command will be executed once a coordinator has approved them."""
 
 
 _JOIN_PROMPT: Final = JoinPrompt(
@@ -65,54 +76,69 @@ _JOIN_PROMPT: Final = JoinPrompt(
 
 @frozen
 class Handler(Generic[T]):
-    """A command and the function that performs it. It decides first and writes last, and changes nothing but through
-    `tx`: it runs twice if another command in its batch fails."""
+    """A command declaration, together with the functions that implement it."""
 
     command: type[Command]
     execute: Callable[[CommandContext[T], Any], Reply]
+    """`(ctx, command)`: executes the command and returns the reply, or raises `CommandError`.
+
+    It should check first and write last. It must have no effects outside `ctx.tx`, because it runs again if
+    another command in its batch fails.
+    """
     guards: Mapping[str, Guard] = field(default_factory=dict)
-    """By parameter. What a guard refuses is not suggested, and people are refused before they fill in a window."""
+    """Guards by parameter name. Entities that they refuse are not suggested, and no form opens for them."""
     suits: Mapping[str, Callable[[CommandContext[T], Any], bool]] = field(default_factory=dict)
-    """By parameter: whether a thing is worth suggesting, where nothing forbids it."""
+    """By parameter name, `(ctx, entity)`: whether an entity that the guard allows is worth suggesting."""
     customize_form: Callable[[CommandContext[T], Mapping[str, Any], Form], Form] | None = None
-    """(ctx, known, window): changes the window that the declaration makes. It may show the question of a poll, a menu
-    for each place of a ranking, or the present settings. `known` has the values that are given already."""
+    """`(ctx, values, form)`: adapts the form that was generated from the declaration.
+
+    It might show a poll's question, a menu for each rank, or the current settings. `values` are the
+    arguments that have been resolved so far.
+    """
     alone: Callable[[CommandContext[T]], Reply | None] | None = None
-    """The answer to the command without any values, such as what waits for this person. None: its window opens."""
+    """`(ctx)`: the reply to the command without arguments, such as the open polls. None opens the form."""
     possible: Callable[[CommandContext[T]], object] | None = None
-    """Raises CommandError where the command is not possible at all now. Then nobody is asked "Are you sure?"."""
+    """`(ctx)`: raises `CommandError` if the command is impossible now, before any confirmation or form is shown."""
     undo: Callable[[CommandContext[T], Mapping[str, Any]], Reply] | None = None
-    """(ctx, before): takes the step back, by what it gave to `make_undo_buttons`."""
+    """`(ctx, previous_state)`: reverses the command, using the state that it passed to `make_undo_buttons`."""
 
     is_nameless: Callable[[CommandContext[T], Any], bool] | None = None
-    """(ctx, command): whether it is done without the caller's name. Then who was invited stays so: others would see
-    them come in the same second."""
+    """`(ctx, command)`: whether the caller acts anonymously.
+
+    An invited member then keeps that status, because others could identify them by seeing them join at the
+    same moment.
+    """
     join_prompt: JoinPrompt = _JOIN_PROMPT
 
     def takes(self, ctx: CommandContext[T], param: str, thing: Any) -> bool:
-        """Whether the command can be used on the thing now, and is worth suggesting for it."""
-        guard, suits = self.guards.get(param), self.suits.get(param)
-        return (guard is None or passes_guard(guard, ctx, thing)) and (suits is None or suits(ctx, thing))
+        """Return whether an entity passes both the guard and the suggestion filter of the parameter `param`."""
+        guard, is_suitable = self.guards.get(param), self.suits.get(param)
+        return (guard is None or passes_guard(guard, ctx, thing)) and (
+            is_suitable is None or is_suitable(ctx, thing)
+        )
 
 
 @frozen
 class Job(Generic[T]):
-    """Scheduled work: the function that runs when a timer of this kind is due.
+    """Scheduled work: the function that runs when a scheduled job of this kind is due.
 
-    A handler sets the timer with `outbox.schedule_job(tx, kind, subject, due_at)`. The timer is deleted in the
-    transaction in which the function runs, so its work is done exactly once. If the function raises, it is retried.
+    A handler schedules it with `outbox.schedule_job(tx, kind, subject, due_at)`. The stored job is deleted
+    in the transaction in which the function runs, so its work is done exactly once. If the function raises,
+    it is retried.
 
-    The context has no caller and no group. The entity may have changed since the timer was set, and after downtime
-    the function runs late, so it must check that there is still something to do.
+    The context has no caller and no group. The entity may have changed since the job was scheduled, and
+    after downtime the function runs late, so it must check that there is still something to do.
     """
 
     kind: str
-    """Stored with each timer, such as "poll expire"."""
+    """The name that is stored with each scheduled job, such as "poll expire"."""
     entity: str | None
-    """The `Lookup.kind` of the entity whose key is the timer's subject. The job is skipped if that entity no longer
-    exists. With None, `run` receives the subject itself."""
+    """The `Lookup.kind` of the entity whose key is the job's subject.
+
+    The job is skipped if that entity no longer exists. With None, `run` receives the subject itself.
+    """
     run: Callable[[CommandContext[T], Any], None]
-    """`(ctx, entity)`."""
+    """`(ctx, entity)`: does the work."""
     _: KW_ONLY
     long_running: bool = False
     """Run it in a transaction of its own instead of in a batch with other work."""
@@ -122,16 +148,16 @@ class Job(Generic[T]):
 
 @frozen
 class RelatedDetails:
-    """What a feature adds to the details of another thing. All buttons can be used by the reader."""
+    """What a feature adds to the details of another feature's entity. The caller must be able to use every button."""
 
     blocks: tuple[Block, ...] = ()
-    """Each thing with its own buttons: the objections to a poll."""
+    """Related entities with their own buttons, such as the objections to a poll."""
     buttons: tuple[Button, ...] = ()
-    """For the row below all: "Add minority view"."""
+    """Buttons for the bottom row: "Add minority view"."""
     manage: tuple[Button, ...] = ()
-    """For the menu of people who may change that thing: "Set review date"."""
+    """Entries for the menu of those who may edit the entity: "Set review date"."""
     first: tuple[Block, ...] = ()
-    """On a page, right below the text: what follows from a decision."""
+    """Blocks that a web page shows directly below the entity's text, such as a decision's action items."""
 
 
 _WHICH: Final = Text("Which one do you mean?")
@@ -139,37 +165,43 @@ _WHICH: Final = Text("Which one do you mean?")
 
 @frozen
 class Lookup(Generic[T]):
-    """How things of one kind are found, and what they add to others."""
+    """How entities of one kind are found, suggested and related to other entities."""
 
     kind: str
+    """The name that `EntityParam` and `Job` refer to, such as "poll"."""
     find: Callable[[CommandContext[T], str, bool], Any]
-    """(ctx, what was typed or a button's key, whether it is a key). Raises CommandError, also for others' things."""
+    """`(ctx, text, is_key)`: returns the entity for typed text or a button's key.
+
+    It raises `CommandError` if there is none, or if the caller may not know of it.
+    """
     suggest: Callable[[CommandContext[T], str, SuggestionFilter], Sequence[Suggestion]]
-    """(ctx, typed so far, whether a thing suits the command). What needs the reader comes first."""
-    typed: Callable[[Any], str] = lambda found: str(found.short)
-    """What people type for the thing that `find` gave."""
+    """`(ctx, prefix, filter)`: lists the matching entities that pass the filter. Those that need the caller
+    come first.
+    """
+    typed: Callable[[Any], str] = lambda entity: str(entity.short_id)
+    """`(entity)`: returns what users type to refer to it. The default is its short id."""
     letter: str = ""
-    """Of its short ids: "P" of P-1."""
+    """The letter of its short ids, such as "P" for P-1, or "" if it has none."""
     card: str = ""
-    """The kind of message that shows such a thing, and is edited when that changes."""
+    """The kind of message that shows the entity, and is edited when the entity changes."""
     which: Text = _WHICH
-    """The question where a line names none of several."""
+    """The question to ask when the id is omitted and several entities are possible."""
     within: Mapping[str, Callable[[CommandContext[T], Any], RelatedDetails]] = field(default_factory=dict)
-    """What such things add to the details of another thing, by its kind, for the one who reads them."""
-    began: Callable[[Any], datetime | None] = lambda found: None
-    """When such a thing began. The public may read it if its group was public then. None: never."""
+    """By the kind of another entity, `(ctx, other_entity)`: what entities of this kind add to its details."""
+    began: Callable[[Any], datetime | None] = lambda entity: None
+    """`(entity)`: when it began. It is public if its group was public by then, and never if this returns None."""
 
 
 # Messages
 
 
 class UncertainDeliveryPolicy(StrEnum):
-    """What to do with a message when nobody can know whether it arrived."""
+    """What to do with a message when it cannot be determined whether it arrived."""
 
     REPEAT = "repeat"
-    """Send it again, saying that it may be a repeat."""
+    """Send it again, with a note that it may be a duplicate."""
     PARK = "park"
-    """Do not send it again; tell the coordinator."""
+    """Keep it as a dead letter, which coordinators are told about."""
 
 
 @frozen
@@ -178,26 +210,26 @@ class MessageType(Generic[T]):
 
     kind: str
     view: Callable[[MessageContext[T]], MessageContent | None]
-    """What the message says now. None: it is not needed any more."""
+    """`(context)`: renders the message from current data, or returns None if it is no longer needed."""
     unknown: UncertainDeliveryPolicy = UncertainDeliveryPolicy.REPEAT
     begins: bool = False
-    """In a forum it begins a post. All else stands in the post of the pinned card."""
+    """Whether it starts its own thread in a forum. Other messages go into the thread of the pinned card."""
     moves: bool = False
-    """Where it cannot be edited any more, it is posted anew."""
+    """Whether it is posted again if it can no longer be edited."""
     on_lists: bool = False
-    """Mailing lists get it, too. There nothing can be edited or deleted."""
+    """Whether mailing lists receive it too. There it cannot be edited or deleted."""
 
 
 @frozen
 class AnonymousAuditText:
-    """The words of an entry that the record shows without the name of who did it."""
+    """The description of a kind of audit entry that is shown without its actor's name."""
 
     text: Text
 
 
 @frozen
 class PublicAuditText:
-    """The words of an entry that the public may read whole: it has nothing about members and single votes."""
+    """The description of a kind of audit entry that is public, because it reveals no member and no ballot."""
 
     text: Text
 
@@ -210,19 +242,19 @@ class Feature(Generic[T]):
     """The table of contents of a feature. `T` is the type of the transaction that its functions receive."""
 
     name: str
-    """The first word of its commands."""
+    """The first word of its command paths."""
     description: Text
     commands: tuple[Handler[T], ...] = ()
     jobs: tuple[Job[T], ...] = ()
     entities: tuple[Lookup[T], ...] = ()
     messages: tuple[MessageType[T], ...] = ()
     audit: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(default_factory=dict)
-    """Each kind of its entries in the record, in words: {"poll.opened": Text("opened a poll")}."""
+    """The description of each kind of audit entry that it writes: `{"poll.opened": Text("opened a poll")}`."""
     powers: Mapping[str, PrivilegedAct] = field(default_factory=dict)
-    """Those kinds of entries in which somebody uses power over others."""
+    """The kinds of audit entry that record the use of power over others."""
     listeners: Mapping[type[Event], Callable[[CommandContext[T], Any], LazyText | None]] = field(
         default_factory=dict
     )
-    """What it does at an event. It may return words for the person who asked."""
+    """By event type, `(ctx, event)`: reacts to the event, and may return a text for the caller."""
     hooks: tuple[Hook, ...] = ()
     """Its contributions to the inbox, digests, calendars and other extension points (`bot.framework.hooks`)."""

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 MAX_FIELDS = 5
-"""Discord's limit for a window, the smallest of all platforms."""
+"""The fields in one form. This is Discord's limit, the lowest of all platforms."""
 MOST_SUGGESTIONS = 25
-"""Discord's limit for autocomplete and for a menu."""
+"""The options in autocomplete or a select menu (Discord's limit)."""
 MOST_TICKS = 10
-"""Slack's and Discord's limit; more are a menu."""
+"""The checkboxes in one field (Slack's and Discord's limit). More options are shown as a menu."""
 MOST_RADIO = 3
-"""More are a menu: the window stays short."""
+"""The radio buttons in one field. More options are shown as a menu, to keep the form short."""
 LONGEST_VALUE = 75
-"""Characters of a choice as it is typed (Slack)."""
+"""The characters in the value of an option (Slack's limit)."""

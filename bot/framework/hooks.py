@@ -41,7 +41,7 @@ class Hook:
 
 
 class ExtensionPoint(Generic[C]):
-    """A place to which any feature may contribute a value of type `C`, usually a function."""
+    """A named slot to which any feature may contribute a value of type `C`, usually a function."""
 
     def __call__(self, contribution: C) -> Hook:
         """Make the entry of `Feature.hooks` that contributes this value."""

@@ -14,24 +14,25 @@ from bot.rendering.phrases import join_lines, split_lines
 
 @frozen
 class InboxItem:
-    """Something that waits for a person: for the inbox, the daily message, digests and suggestions."""
+    """A pending item for one person, shown in the inbox, the daily message, digests and suggestions."""
 
     text: LazyText
     buttons: tuple[Button, ...] = ()
     due: datetime | None = None
-    """When it closes or is due. Needs are sorted by it, and those without it are last."""
+    """When it closes or is due. Items are sorted by this, and those without it come last."""
     names: bool = False
-    """The channel names the person for it where no private message reaches them: for actions, turns and objections,
-    never for a missing vote."""
+    """Whether the channel names the person if private messages do not reach them.
+
+    Use it for action items, turns and objections, but never for a missing vote.
+    """
     trouble: bool = False
-    """Something is broken. It comes before all else."""
+    """Whether it reports that something is broken. Such items come first."""
     push: LazyText | None = None
-    """The line for phones, and the subject of an e-mail, where it is the only need: what to do by when. None:
-    `text`."""
+    """The push notification and email subject if it is the only item: what to do by when. Defaults to `text`."""
     at_once: bool = True
     """Announce it privately when it is new, and again when its text changes."""
     has_reminder: bool = False
-    """Remind the person before `due`. The feature must list it, and wake the planner, `REMINDER_WINDOW` ahead."""
+    """Remind the person before `due_at`. The feature must list it, and wake the planner, `REMINDER_WINDOW` ahead."""
     has_card: bool = False
     """A channel's card announces it. Members by email see no cards, so they are always told when it is new."""
     expires: datetime | None = None
@@ -41,48 +42,53 @@ class InboxItem:
     as_reminder: InboxItem | None = None
     """What its reminder shows, if that differs."""
     key: str = ""
-    """The key of the record that it is about, if its first button is about another one."""
+    """The key of the entity that it is about, if its first button is about another one."""
     date: CalendarEvent | None = None
-    """What it invites to."""
+    """The event that it invites the person to."""
     is_minor: bool = False
     """Its announcement gets no email of its own, but may join another."""
     page: str | ListItem | Button | None = field(kw_only=True)
-    """Where its first line leads on the web: the short id of its thing, or else the button that shows it. An entry
-    brings words of its own, and perhaps buttons. None: the reader can look at it nowhere."""
+    """The target of its first line on the web, or None if the person cannot view it anywhere.
+
+    This is the entity's short id, the button that shows it, or a `ListItem` with its own text and perhaps buttons.
+    """
 
     def on_page(self, now: datetime, address: str = "") -> ListItem:
-        """In a list on the web. Each button says what it is about. `address`: of its group, if the list has several."""
+        """Convert the item for a list on a web page. Each button gets the title as its subject.
+
+        Args:
+            now: The current time.
+            group_address: The web address of the item's group, if the list spans several groups.
+        """
         title, *rest = split_lines(self.text)
-        entry = ListItem("", title, join_lines(*rest or (verbatim(""),)), now)
+        item = ListItem("", title, join_lines(*rest or (verbatim(""),)), now)
         match self.page:
             case ListItem():
-                entry = self.page
+                item = self.page
             case str():
-                entry = replace(entry, id=self.page)
+                item = replace(item, id=self.page)
             case _:
-                entry = replace(entry, shown_by=self.page)
-        buttons = (replace(each, about=each.about or entry.title) for each in entry.buttons or self.buttons)
-        return replace(entry, buttons=tuple(buttons), address=address)
+                item = replace(item, shown_by=self.page)
+        buttons = (
+            replace(button, about=button.about or item.title) for button in item.buttons or self.buttons
+        )
+        return replace(item, buttons=tuple(buttons), address=address)
 
     @property
     def short_id(self) -> str:
         """The id of its entity, such as P-3, or "" if there is none."""
-        return (
-            self.page.id
-            if isinstance(self.page, ListItem)
-            else self.page
-            if isinstance(self.page, str)
-            else ""
-        )
+        if isinstance(self.page, ListItem):
+            return self.page.id
+        return self.page if isinstance(self.page, str) else ""
 
     @property
     def urgency(self) -> tuple[bool, bool, float]:
-        """A key to sort needs by: what should be done first is the smallest."""
+        """The key that sorts problems first, then items by due time, then items without one."""
         return not self.trouble, self.due is None, self.due.timestamp() if self.due else 0.0
 
     @property
     def thing(self) -> str:
-        """Identifies what it is about: the key of a record, or else the path and the group of its first button."""
+        """What the item is about: an entity's key, its first button's path and group, or else its text."""
         if self.key:
             return self.key
         values = [(name, value) for button in self.buttons for name, value in button.values]
@@ -93,6 +99,6 @@ class InboxItem:
 
     @property
     def group(self) -> int | None:
-        """The id of the group that it concerns."""
+        """The id of the group that its buttons concern, or None if they name none."""
         ids = [value for button in self.buttons for name, value in button.values if name == "group"]
         return int(ids[0]) if ids else None

@@ -1,6 +1,7 @@
-"""**Join** does what somebody pressed before they were a member, in the same transaction.
+"""Resuming the command that a person attempted before they became a member.
 
-It waits in a draft, and **Join** carries its key. Where a coordinator lets people in, it waits for that, too.
+The command is saved in a draft, whose key the **Join** button carries, and runs in the same transaction as
+the joining. Where new members need approval, it runs when they are approved.
 """
 
 from __future__ import annotations
@@ -25,39 +26,62 @@ from bot.rendering.role_labels import capitalize_first, format_stakeholder
 
 JOIN: Final = "member join"
 _MOST: Final = 10
-"""So many things wait for somebody until they are let in."""
+"""The number of commands that are kept for a person who is awaiting approval."""
 _DONE: Final = datetime(1970, 1, 1, tzinfo=UTC)
-"""When a draft was kept that is not needed any more."""
+"""The time to save a draft with in order to expire it."""
 
 
 def way_in(tx: T, group_id: int, label: LazyText, **values: str) -> ButtonRow | Select:
-    """A button, or a menu where one speaks for a stakeholder group."""
-    offered = tx.stakeholders_to_join(group_id)
-    if not offered:
+    """Render a **Join** button or, if the group has stakeholder groups to choose from, a menu of them.
+
+    Args:
+        tx: The transaction.
+        group_id: The group to join.
+        label: The label of the menu.
+        **values: Further arguments for the join command.
+    """
+    stakeholders = tx.stakeholders_to_join(group_id)
+    if not stakeholders:
         return ButtonRow((make_button(Text("Join"), JOIN, group_id, **values),))
-    options = ((format_stakeholder(capitalize_first(name)), str(number)) for number, name in offered)
+    options = (
+        (format_stakeholder(capitalize_first(name)), str(stakeholder_id))
+        for stakeholder_id, name in stakeholders
+    )
     return make_select(label, JOIN, group_id, "stakeholder", options, **values)
 
 
 def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
-    """Stands wherever people join or take part. There is no tick: to take part is enough, as at the IETF."""
+    """Render the group's participation policy as a footnote, or nothing if it has none.
+
+    It is shown wherever people join or take part. There is no checkbox: as at the IETF, taking part implies
+    acceptance.
+    """
     return (Footnote(format_participation_policy(group.terms)),) if group.terms else ()
 
 
 def go_on(ctx: CommandContext[T]) -> Reply | None:
-    """Does what somebody pressed who has just joined. None: nothing."""
+    """Execute the command that the caller attempted before they joined.
+
+    Returns:
+        Its reply, or None if there is no such command or its draft has expired.
+    """
     key = ctx.request.given.get(THEN, "")
     draft = ctx.tx.draft(key, str(ctx.account), ctx.now) if key else None
     if draft is None:
         return None
-    names = drafts.secrets_of(get_signature(ctx.registry.commands[draft.path].command))
-    chosen = ctx.request.given.get(CHOSEN)
-    given = dict.fromkeys(names, chosen) if chosen else {}
-    return _resume(ctx, replace(ctx.request, given=given), draft, key)
+    secret_params = drafts.secrets_of(get_signature(ctx.registry.commands[draft.path].command))
+    secret = ctx.request.given.get(CHOSEN)
+    arguments = dict.fromkeys(secret_params, secret) if secret else {}
+    return _resume(ctx, replace(ctx.request, given=arguments), draft, key)
 
 
 def wait(ctx: CommandContext[T]) -> LazyText | None:
-    """The same for somebody whom a coordinator has to let in: it is done then. Returns what they read of it."""
+    """Keep the command that the caller attempted, so that it runs when a coordinator approves them.
+
+    Returns:
+        The notice for the caller, or None if nothing was kept: there is no draft, the command has a secret
+            argument, or too many are kept already.
+    """
     draft = ctx.tx.draft(ctx.request.given.get(THEN, ""), str(ctx.account), ctx.now)
     if draft is None or CHOSEN in ctx.request.given or not defer_draft(ctx, draft):
         return None
@@ -65,7 +89,7 @@ def wait(ctx: CommandContext[T]) -> LazyText | None:
 
 
 def defer_draft(ctx: CommandContext[T], draft: Draft) -> bool:
-    """Keep a draft until the caller is admitted, and return whether there was room for it."""
+    """Keep a draft until the caller is approved, and return whether there was room for it."""
     for key in _keys(ctx, ctx.account):
         if ctx.tx.draft(key, draft.account, ctx.now) is None:
             ctx.tx.keep_draft(key, draft, draft.at or ctx.now)
@@ -74,15 +98,19 @@ def defer_draft(ctx: CommandContext[T], draft: Draft) -> bool:
 
 
 def _keys(ctx: CommandContext[T], account: AccountRef) -> list[str]:
-    """Of what waits until somebody is let in."""
     return [f"join {account} {ctx.group.id} {number}" for number in range(_MOST)]
 
 
 def let_in(ctx: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
-    """Somebody with these accounts was let in: what they pressed before is done now, unless it is too late."""
+    """Execute the unexpired commands that a newly approved member attempted from any of their accounts.
+
+    Args:
+        ctx: A context with the new member as its person.
+        accounts: The member's accounts.
+    """
     for account in accounts:
-        where = ChannelRef.private(account)
-        request = Request(ctx.request.id, account, where, RequestSource.FORM, known=PlatformInfo())
+        channel = ChannelRef.private(account)
+        request = Request(ctx.request.id, account, channel, RequestSource.FORM, known=PlatformInfo())
         for key in _keys(ctx, account):
             draft = ctx.tx.draft(key, str(account), ctx.now)
             if draft is None:

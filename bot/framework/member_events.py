@@ -1,4 +1,4 @@
-"""What happens at the place where a group meets: who comes and goes there, and who has its roles."""
+"""Events about membership on a platform: who joins or leaves a workspace, and who has its roles."""
 
 from __future__ import annotations
 
@@ -13,52 +13,60 @@ from bot.models.members import Role
 
 @frozen
 class MemberDeactivated(Event):
-    """This participant left the group, or the place where it meets. They are out until `MembersChanged` has them."""
+    """The event that a member left the group or its workspace.
+
+    They are inactive until a `MembersChanged` event lists them.
+    """
 
     participant: int
 
 
 @frozen
 class PersonSeen(Event):
-    """The platform may say something new of somebody who acts: that they are back, or have or lost a role."""
+    """The event that a request may show that its caller has returned, or has gained or lost a platform role."""
 
 
 @frozen
 class ProfileSeen(Event):
-    """The request says how this account is called, and which language and time zone it has."""
+    """The event that a request reports a new name, language or time zone for an account."""
 
     account: AccountRef
 
 
 @frozen
 class RolesCounted(Event):
-    """The platform said how many people have the roles of the group. Before, the count was of `last_at`."""
+    """The event that the platform has reported how many people have the group's mapped roles."""
 
     last_at: datetime
+    """The time of the previous count."""
 
 
 @frozen
 class RoleMappingRemoved(Event):
-    """It does not matter any more who has it."""
+    """The event that a platform role or user group no longer confers membership."""
 
     role: UserGroup
 
 
 @frozen
 class RoleMappingAdded(Event):
-    """From now on, who has this role or user group has this part in the group. Whoever follows it says how many."""
+    """The event that a platform role or user group now confers membership.
+
+    The listener that synchronises it returns how many people are affected.
+    """
 
     role: UserGroup
     stakeholder: str
-    """For which stakeholder group they speak; empty for none."""
+    """The stakeholder group that its holders represent, or "" for none."""
     part: Role = Role.MEMBER
+    """The role in the group that its holders get."""
 
 
 @frozen
 class StakeholderChosen(Event):
-    """This participant has several roles of the group, and speaks for another one from now on."""
+    """The event that a member with several mapped roles has chosen another stakeholder group to represent."""
 
     participant: int
     role: str
-    """As the platform calls it."""
+    """The name of the role on the platform."""
     stakeholder: str

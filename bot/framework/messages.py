@@ -24,17 +24,17 @@ def render_message(
     context = MessageContext(
         tx=tx, now=now, subject=message.subject, address=message.address, registry=registry
     )
-    kind = None if message.kind == MISSED else registry.messages[message.kind]
+    message_type = None if message.kind == MISSED else registry.messages[message.kind]
     if ChannelRef.parse(message.address).is_mailing_list and (
-        (kind and not kind.on_lists) or tx.is_list_paused(message.address, now)
+        (message_type and not message_type.on_lists) or tx.is_list_paused(message.address, now)
     ):
         return None
-    content = kind.view(context) if kind else outage_summary.listed(context)
+    content = message_type.view(context) if message_type else outage_summary.listed(context)
     if content is None:
         return None
-    if message.posted is None and not content.thread and not (kind and kind.begins):
-        beside = content.answers.channel.thread if content.answers else ""
-        content = replace(content, thread=beside or tx.post_of_page(message.address))
+    if message.posted is None and not content.thread and not (message_type and message_type.begins):
+        parent_thread = content.answers.channel.thread if content.answers else ""
+        content = replace(content, thread=parent_thread or tx.post_of_page(message.address))
     return replace(
         content, blocks=registry.offered(tx, content.blocks), reader=replace(content.reader, now=now)
     )

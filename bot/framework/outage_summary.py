@@ -1,4 +1,4 @@
-"""What a channel reads after an outage: a list of what became due."""
+"""The outage summary: one message that combines what became due in a channel during an outage."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ from bot.ports import T
 
 
 def listed(context: MessageContext[T]) -> MessageContent | None:
-    """Lists what became due in a channel during an outage. Replies to a card come without buttons: the card
-    has them."""
+    """Render the messages that a channel missed as one silent message, or return None if none is still needed.
+
+    Replies to a card lose their buttons, because the card has them.
+    """
     contents = (
         context.registry.messages[kind].view(replace(context, subject=subject))
         for kind, subject in context.tx.missed(context.address, context.subject)
@@ -23,6 +25,6 @@ def listed(context: MessageContext[T]) -> MessageContent | None:
     for message in messages:
         blocks += (
             Divider(),
-            *(each for each in message.blocks if not (message.answers and isinstance(each, ButtonRow))),
+            *(block for block in message.blocks if not (message.answers and isinstance(block, ButtonRow))),
         )
     return MessageContent(tuple(blocks), messages[0].reader, is_silent=True) if messages else None

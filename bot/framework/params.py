@@ -15,10 +15,10 @@ from bot.i18n.input_words import meanings, normalize_input, to_english_keywords
 
 
 class Syntax(Enum):
-    """How a value is written in a typed line (docs/grammar.md). Each kind of parameter has a default."""
+    """How a value is written in a typed line (docs/grammar.md). Each parameter type has a default."""
 
     TEXT = "text"
-    """Any words that are saved. They need quotes."""
+    """Free text that is saved. It needs quotes."""
     LIST = "list"
     """Items that are saved: single words with commas, or quoted texts."""
     WORDS = "words"
@@ -42,16 +42,16 @@ class Syntax(Enum):
 
 @frozen(kw_only=True)
 class BaseParam:
-    """What every kind of parameter says of itself. The kind decides the sort of its field in a window."""
+    """The options that all parameter types share. The type determines the kind of form field."""
 
     description: Text
-    """What it is, in lists of parameters."""
+    """A short description for the help and other lists of parameters."""
     label: Text | None = None
-    """What a window asks, at most 45 characters (Discord). None: the name of the parameter."""
+    """The label of its form field, at most 45 characters (Discord). Defaults to the parameter's name."""
     hint: Text | None = None
-    """Shown below its field, at most 100 characters (Discord)."""
+    """Help text below its form field, at most 100 characters (Discord)."""
     hidden: bool = False
-    """Only buttons carry it: people do not read of it."""
+    """Whether only buttons supply it. It then appears in no form and no help."""
     bare: bool = False
     """Its words need no quotes, because they are looked up or checked: a stakeholder group, a vote, a code."""
     needs_name: bool = False
@@ -62,60 +62,63 @@ class BaseParam:
 
 @frozen(kw_only=True)
 class TextParam(BaseParam):
-    """One line of text, at most `most` characters. With `keep=False` it may be a secret, and is never stored in a
-    draft."""
+    """One line of text. The value is a string of at most `max_length` characters."""
 
     max_length: int = 300
     keep: bool = True
+    """Set this to False if the value may be secret. It is then never stored in a draft."""
 
 
 @frozen(kw_only=True)
 class LongTextParam(BaseParam):
-    """Text of several lines, at most `most` characters."""
+    """Multi-line text. The value is a string of at most `max_length` characters."""
 
     max_length: int = 4000
     stored: Callable[[str], str] = str
-    """What a draft may keep of it."""
+    """Returns the part of the text that a draft may store. The default keeps all of it."""
 
 
 @frozen(kw_only=True)
 class ListParam(BaseParam):
-    """A list, separated by `|`, by lines or by commas. The value is a tuple of strings."""
+    """A list whose items are separated by `|`, line breaks or commas. The value is a tuple of strings."""
 
     max_items: int = 20
-    """Items at most."""
     max_length: int = 100
-    """Characters of one item at most."""
+    """The maximum length of one item, in characters."""
     roles: bool = False
-    """Roles and user groups of the platform are taken, too: `@delegates`."""
+    """Whether the platform's roles and user groups are accepted as items: `@delegates`."""
 
 
 @frozen(kw_only=True)
 class IntParam(BaseParam):
+    """An integer from `min_value` to `max_value`, inclusive."""
+
     min_value: int = 0
     max_value: int = 1_000_000
 
 
 @frozen(kw_only=True)
 class ChoiceParam(BaseParam):
-    """One of a few values; the value is a member of the enum (a StrEnum) that is given. With `several` it is a
-    tuple of them."""
+    """One of a fixed set of choices. The value is a member of `choices` or, with `multiple`, a tuple of members."""
 
     choices: type[StrEnum]
     labels: tuple[tuple[StrEnum, Text], ...] = ()
+    """The display names of the choices, in display order."""
     notes: tuple[tuple[StrEnum, Text], ...] = ()
-    """Shown below some of them in a window, at most 75 characters (Slack)."""
+    """Explanations that a form shows below some choices, at most 75 characters each (Slack)."""
     aliases: tuple[tuple[StrEnum, str], ...] = ()
-    """Other words for some of them, with commas: in small letters, without accents and hyphens."""
+    """Other accepted words for a choice, separated by ", ": in lower case, without accents or hyphens."""
     multiple: bool = False
     usual: Text | None = None
-    """Words for leaving it out: the first entry of its menu. People may type `usual`, too."""
+    """The label of a first menu entry that leaves the argument out. Users may also type `usual`."""
 
     def meant(self, typed: str) -> StrEnum | None:
-        """The value that a word means, in any of our languages. Case, accents, blanks and hyphens do not matter. None
-        where it means none."""
-        plain = _plain(typed.removeprefix("@"))
-        for word in (plain, *to_english_keywords(plain)):
+        """Return the choice that a word means in any active language, or None if it means none.
+
+        Case, accents, spaces and hyphens are ignored.
+        """
+        normalized = _plain(typed.removeprefix("@"))
+        for word in (normalized, *to_english_keywords(normalized)):
             for member in self.choices:
                 if _plain(member.value) == word:
                     return member
@@ -125,8 +128,8 @@ class ChoiceParam(BaseParam):
         english = [(member, label.source, label.context) for member, label in self.labels]
         english += [(member, member.value.replace("-", " ").capitalize(), "") for member in self.choices]
         english += [(member, word, "") for member, words in self.aliases for word in words.split(", ")]
-        sought = fold_text(normalize_input(typed))
-        return next((member for member, *words in english if sought in meanings(*words)), None)  # `jamais`
+        folded = fold_text(normalize_input(typed))
+        return next((member for member, *words in english if folded in meanings(*words)), None)
 
 
 def _plain(word: str) -> str:
@@ -135,15 +138,15 @@ def _plain(word: str) -> str:
 
 @frozen(kw_only=True)
 class BoolParam(BaseParam):
-    """yes or no; the value is a bool."""
+    """Yes or no. The value is a bool."""
 
     tick: Text | None = None
-    """In a window it is a tick with these words. Ticks with the same label share a field."""
+    """Shows it in a form as a checkbox with this text. Checkboxes with the same `label` share a field."""
 
 
 @frozen(kw_only=True)
 class DurationParam(BaseParam):
-    """How long something lasts: `90`, `1h30`, `half an hour`. The value is in minutes."""
+    """A duration such as `90`, `1h30` or `half an hour`. The value and its limits are in minutes."""
 
     min_value: int = 1
     max_value: int = 24 * 60
@@ -151,48 +154,53 @@ class DurationParam(BaseParam):
 
 @frozen(kw_only=True)
 class DateTimeParam(BaseParam):
-    """A date or time, as people type it. The value is an aware UTC datetime, read in the person's zone."""
+    """A date or time in natural language, read in the caller's time zone. The value is a datetime in UTC."""
 
     after: str = ""
-    """The parameter for the beginning, if this is an end: "since:monday until:friday" means the Friday after that
-    Monday."""
+    """For the end of a range, the parameter for its start: `since:monday until:friday` ends on the next Friday."""
     moves: str = ""
-    """The attribute of the command's thing with its present date. What people leave out stays as it is: "15:00" keeps
-    the day, and "one hour later" counts from there (`bot.dates.rescheduling`)."""
+    """The attribute of the command's entity that holds the date being changed.
+
+    Omitted parts keep their value: "15:00" keeps the day, and "one hour later" counts from that date
+    (`bot.dates.rescheduling`).
+    """
     purpose: DayBoundary = DayBoundary.END
-    """What a day, a week or a morning means: its end for a deadline, its beginning for a reminder."""
+    """Which end of a day, week or morning is meant: the end for a deadline, the start for a reminder."""
     day: bool = False
-    """A window asks for the day only, without an hour."""
+    """Whether a form asks for a day without a time."""
     lasts: DurationParam | None = None
-    """Its length may be said with it: "14:00-15:30". So may how often it comes. The value is a `Schedule`. A thing that
-    `moves` has its minutes in an attribute of this name."""
+    """Also accepts a duration within these limits ("14:00-15:30") and a recurrence. The value is then a `Schedule`.
+
+    An entity that is rescheduled must have its current duration as an attribute, in minutes.
+    """
     multiple: bool = False
-    """With `lasts`: several times are taken, too, and the value is a tuple."""
+    """With `duration`: whether several times are accepted. The value is then a tuple."""
     no_end: Text | None = None
-    """The answer to "never" and "when everybody has voted"."""
+    """The error message for "never" and "when everybody has voted"."""
 
 
 @frozen(kw_only=True)
 class PersonParam(BaseParam):
-    """A mention, or the name of a member. The value is a `Named`."""
+    """A mention or a member's name. The value is a `PersonRef`."""
 
     multiple: bool = False
-    """Several people are taken, too, and the value is a tuple. So is a user group of the platform: a `UserGroup`."""
+    """Also accepts several people, as a tuple, or a user group of the platform, as a `UserGroup`."""
     nobody: bool = False
-    """"Nobody" is taken, too, and the value is None."""
+    """Also accepts "nobody", as None."""
     role: bool = False
-    """A user group or role is taken, too, and the value is a `UserGroup`."""
+    """Also accepts a user group or role of the platform, as a `UserGroup`."""
     guests: bool = False
-    """Names that nobody has here are taken, too: `Named` has nothing but the name. With `several` the value is always a
-    tuple."""
+    """Also accepts unknown names, as a `PersonRef` with only a name. With `multiple`, the value is always a tuple."""
 
 
 @frozen(kw_only=True)
 class CustomParam(BaseParam):
-    """Anything with a grammar of its own."""
+    """A value with its own parser."""
 
     parse: Callable[[str], Any]
-    """Turns what was typed into the value. Raises ValueError; then `hint` says what would be read."""
+    """Converts typed text to the value. If it raises `ValueError` the user sees `hint`, or a `ParseError`'s
+    own text.
+    """
     hint: Text
     max_length: int = 300
     bare: bool = True
@@ -200,13 +208,14 @@ class CustomParam(BaseParam):
 
 @frozen
 class EntityParam(BaseParam):
-    """A thing of the group that a feature can find (`Lookup`): `P-12`. One without a short id is `bare`."""
+    """An entity of the group, such as `P-12`, found by its `Lookup`. Use `bare=True` if it has no short id."""
 
     kind: str
+    """The `Lookup.kind` of the entity."""
     multiple: bool = False
-    """Several are taken, and the value is a tuple."""
+    """Whether several entities are accepted. The value is then a tuple."""
     letter: str = ""
-    """Only ids with this letter are taken without a name: `action "Draft it" D-1.7`."""
+    """If set, only ids with this letter are accepted without the parameter's name: `action "Draft it" D-1.7`."""
 
 
 ParamType = (
@@ -226,7 +235,7 @@ ParamType = (
 
 @frozen
 class PersonRef:
-    """A person as somebody named them. `person_id` is None for an account that we never met."""
+    """The value of a `PersonParam`. `person_id` is None for an account that is not in the database."""
 
     name: str
     account: AccountRef | None = None

@@ -1,7 +1,7 @@
-"""What a button or a select carries: the path of its command and the chosen values, packed into 100 characters.
+"""Button payloads: a command's path and arguments, encoded in at most 100 characters.
 
-A token is data, not a secret. A forged one meets the same checks of rights as a typed command. It names
-records by their unique keys, so an old button never acts on a new thing.
+A payload is not a secret, and a forged one meets the same permission checks as a typed command. It
+identifies entities by their unique keys, so an old button never acts on a new entity.
 """
 
 from __future__ import annotations
@@ -14,55 +14,78 @@ from bot.framework.signature import UNDO
 from bot.models.interactions import Request, RequestSource
 
 KEY_MARK = "\x1f"
-"""Stands before a record's key in a draft. Nobody can type it: control characters are refused."""
+"""The prefix of an entity's key in a draft. It cannot be typed, because control characters are rejected."""
 MOST = 100
-"""Discord's limit for a custom id, the smallest of all platforms."""
+"""Discord's limit for a custom id, the lowest of all platforms."""
 _VERSION = "1"
 _PLAIN = re.compile(r"[A-Za-z0-9_-]*").fullmatch
 
 
 class PayloadTooLongError(ValueError):
-    """A button that could not be pressed: a programming error, found when it is packed."""
+    """The error for a button whose payload exceeds the limit, which is a programming error."""
 
 
 def encode_payload(path: str, values: Iterable[tuple[str, str]], picked: str = "") -> str:
-    """`picked` names the parameter whose value comes with the pick, for a select. Raises PayloadTooLongError."""
-    chosen = [f"{name}={value if _PLAIN(value) else _escaped(value)}" for name, value in values]
-    token = "~".join([_VERSION, path.replace(" ", "."), *chosen, *([picked] if picked else ())])
-    if len(token) > MOST:
-        raise PayloadTooLongError(f"{len(token)} characters: {token[:120]}")
-    return token
+    """Encode a command and its arguments as the payload of a button or a select menu.
+
+    Args:
+        path: The command's path.
+        values: Its arguments, as `(name, value)` pairs.
+        select_param: For a select menu, the parameter that receives the picked value.
+
+    Raises:
+        PayloadTooLongError: The result would exceed `MAX_PAYLOAD_LENGTH`.
+    """
+    pairs = [f"{name}={value if _PLAIN(value) else _escaped(value)}" for name, value in values]
+    payload = "~".join([_VERSION, path.replace(" ", "."), *pairs, *([picked] if picked else ())])
+    if len(payload) > MOST:
+        raise PayloadTooLongError(f"{len(payload)} characters: {payload[:120]}")
+    return payload
 
 
 def _escaped(value: str) -> str:
-    # What separates is not escaped by itself: it is a letter like any other in a URL.
+    # `quote` leaves the separator `~` alone, because it is an unreserved character in URLs.
     return quote(value, safe=" @").replace("~", "%7E")
 
 
 def decode_payload(token: str) -> tuple[str, dict[str, str]]:
-    """The path and the values. Raises ValueError for what `pack` did not write."""
+    """Decode a button's payload.
+
+    Returns:
+        The command's path, and its arguments by name.
+
+    Raises:
+        ValueError: The payload was not produced by `encode_payload`.
+    """
     version, _, rest = token.partition("~")
-    path, *values = rest.split("~")
+    path, *pairs = rest.split("~")
     if version != _VERSION or len(token) > MOST or not path:
         raise ValueError("not a token of ours")
-    given: dict[str, str] = {}
-    for value in values:
-        name, equals, packed = value.partition("=")
-        if not equals or not name.isidentifier() or name in given:
+    arguments: dict[str, str] = {}
+    for pair in pairs:
+        name, equals, encoded = pair.partition("=")
+        if not equals or not name.isidentifier() or name in arguments:
             raise ValueError("not a token of ours")
-        given[name] = unquote(packed, errors="strict") if "%" in packed else packed
-    return path.replace(".", " "), given
+        arguments[name] = unquote(encoded, errors="strict") if "%" in encoded else encoded
+    return path.replace(".", " "), arguments
 
 
 def decode_selection(token: str, value: str) -> tuple[str, dict[str, str]]:
-    """The path and the values of a select, with what was picked from it. Raises ValueError as `unpack` does."""
-    chosen, _, param = token.rpartition("~")
-    path, given = decode_payload(chosen)
-    if len(token) > MOST or not param.isidentifier() or param in given:
+    """Decode a select menu's payload, and add the picked value to its arguments.
+
+    Returns:
+        The command's path, and its arguments by name.
+
+    Raises:
+        ValueError: The payload was not produced by `encode_payload` for a select menu.
+    """
+    button_payload, _, param = token.rpartition("~")
+    path, arguments = decode_payload(button_payload)
+    if len(token) > MOST or not param.isidentifier() or param in arguments:
         raise ValueError("not a token of ours")
-    return path, {**given, param: value}
+    return path, {**arguments, param: value}
 
 
 def is_undo(request: Request) -> bool:
-    """Whether **Undo** was pressed."""
+    """Return whether a request comes from an **Undo** button."""
     return request.source is RequestSource.PRESS and UNDO in request.given

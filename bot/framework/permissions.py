@@ -1,4 +1,4 @@
-"""Who may perform a command: by the role of their seat, in a group that is there and not closed."""
+"""Permission checks: the caller's credential and role, and the state of the group."""
 
 from __future__ import annotations
 
@@ -30,35 +30,40 @@ _LEAST = {
 
 
 _WITHOUT_ROLE = ("member leave", "member replace", "poll vote")
-"""What remains after the loss of a platform role: leaving, and votes about an office, which check their roll."""
+"""Commands that remain after the loss of a platform role: leaving, and votes on an office, which check their roll."""
 NOT_LET_IN = Text("A coordinator has not let you in yet.")
 
 
 def can_see(right: Permission, who: AccountRef | SystemActor) -> bool:
-    """Whether this person can see such a command at all."""
+    """Return whether an actor may know that a command with this permission exists."""
     return right.of_people or who is SystemActor.PLACE
 
 
 def only_roles(ctx: CommandContext[T]) -> CommandError:
-    """For somebody who has none of the roles that give a vote."""
+    """Make the error for a caller who has none of the platform roles that confer a vote."""
     roles = ctx.tx.voting_roles(ctx.group.id)
     return permission_denied(Text("Only {roles} can vote here.", roles=join_and(*roles)))
 
 
 def membership_required_error(ctx: CommandContext[T], command: type[Command]) -> CommandError:
-    """For somebody who is not in the group, or waits to be let in."""
+    """Make the error for a caller who has no active membership in the group.
+
+    Returns:
+        A `MembershipRequiredError` if they can join or are awaiting approval. A plain `CommandError` if
+            they are deactivated, or if membership depends on a platform role.
+    """
     if ctx.person.waits:
         return MembershipRequiredError(NOT_LET_IN)
     if ctx.person.gone:
         return permission_denied(gone_words(ctx.group.name, lost_role=ctx.person.lost_role))
     if ctx.group.joining is JoinPolicy.ROLES:
         return only_roles(ctx)
-    join = way_out(ctx, Text("Join"), "member join", ("group", str(ctx.group.id)))
-    return MembershipRequiredError(ctx.registry.commands[command.path].join_prompt.refusal, *join)
+    join_buttons = way_out(ctx, Text("Join"), "member join", ("group", str(ctx.group.id)))
+    return MembershipRequiredError(ctx.registry.commands[command.path].join_prompt.refusal, *join_buttons)
 
 
 def can_use(ctx: CommandContext[T], spec: CommandSignature) -> bool:
-    """Whether the command may be offered to the person."""
+    """Return whether the caller passes `require_permission` for a command, so that it may be offered to them."""
     try:
         require_permission(ctx, spec, {})
     except CommandError:
@@ -67,19 +72,23 @@ def can_use(ctx: CommandContext[T], spec: CommandSignature) -> bool:
 
 
 def in_menu(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
-    """The commands of a menu that the person may use, as buttons."""
-    group = (("group", str(ctx.group_or_none.id)),) if ctx.group_or_none else ()
+    """List a button for each command in a menu that the caller may use."""
+    group_values = (("group", str(ctx.group_or_none.id)),) if ctx.group_or_none else ()
     buttons = []
-    for handles in ctx.registry.commands.values():
-        command, spec = handles.command, get_signature(handles.command)
-        if (item := command.find_menu_item(menu)) and can_use(ctx, spec):
-            values = group if GROUP in spec.by_name else ()
+    for handler in ctx.registry.commands.values():
+        command, signature = handler.command, get_signature(handler.command)
+        if (item := command.find_menu_item(menu)) and can_use(ctx, signature):
+            values = group_values if GROUP in signature.by_name else ()
             buttons.append(Button(item.label or command.title or command.description, command.path, values))
     return tuple(buttons)
 
 
 def to_begin(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
-    """The entries of **New** for this person, each with the path of its command. Only members begin something."""
+    """List the entries of the **New** menu that the caller may use. Non-members get none.
+
+    Returns:
+        `(command path, entry)` pairs, in menu order.
+    """
     commands = (handler.command for handler in ctx.registry.commands.values() if ctx.membership_or_none)
     entries = (
         (command.path, item)
@@ -91,14 +100,13 @@ def to_begin(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
 
 
 def can_read_pages(ctx: CommandContext[T]) -> bool:
-    """Whether this person can see the pages of the group."""
+    """Return whether the caller may read the group's web pages, because they are a member or it is public."""
     since = ctx.group_or_none.public_from if ctx.group_or_none else None
     return ctx.membership_or_none is not None or (since is not None and since <= ctx.now)
 
 
 def _must_have_come_in(ctx: CommandContext[T], command: type[Command]) -> None:
-    """Raises CommandError for who is gone. Who waits to be let in reads only what stands in the channel, or what
-    everybody can read."""
+    """Refuse deactivated callers and those awaiting approval, unless they read in the channel or what is public."""
     person = ctx.person
     reads_in_channel = command.read_only and ctx.request.known.is_here and not ctx.request.channel.is_private
     if person.gone and not reads_in_channel and not (person.lost_role and command.path in _WITHOUT_ROLE):
@@ -116,7 +124,7 @@ def _get_min_auth(command: type[Command]) -> AuthLevel:
 
 
 def require_auth(ctx: CommandContext[T], needed: AuthLevel) -> None:
-    """Check that the caller's credential is at least as strong as `needed`.
+    """Check that the caller's credential is at least as strong as `min_level`.
 
     Raises:
         CommandError: It is weaker, or `VERIFIED` is needed while a change of the account's address can be reversed.
@@ -156,7 +164,18 @@ def _explain_auth(level: AuthLevel, needed: AuthLevel) -> Text:
 
 
 def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Mapping[str, str]) -> None:
-    """Raises CommandError. `given` is what was typed or chosen: it may name a group that is not there."""
+    """Check that the caller may use a command in the context's group.
+
+    Args:
+        ctx: The caller's context.
+        signature: The command's signature.
+        arguments: Its unparsed arguments, so that the error can name a `group` that was not found.
+
+    Raises:
+        MembershipRequiredError: The caller must join the group, or be approved, first.
+        CommandError: The command is hidden from the caller, their credential or role is insufficient, no
+            group could be determined, or the command would change a closed group.
+    """
     command = spec.command
     if not can_see(command.permission, ctx.request.actor):
         raise unknown_command_error(spec.path)
@@ -171,10 +190,10 @@ def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Ma
     if command.scope not in (Scope.GROUP, Scope.OWN):
         return
     if ctx.group_or_none is None:
-        named = given.get(GROUP, "")
-        if command.scope is Scope.OWN and ctx.request.channel.is_private and not named:
-            return  # In all of them.
-        raise no_group_error(ctx, named)
+        group_name = given.get(GROUP, "")
+        if command.scope is Scope.OWN and ctx.request.channel.is_private and not group_name:
+            return  # The command concerns all of the caller's groups.
+        raise no_group_error(ctx, group_name)
     _must_have_come_in(ctx, command)
     if ctx.group.stage is GroupStatus.CLOSED and not command.read_only:
         raise CommandError(
@@ -186,24 +205,29 @@ def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Ma
         )
     if command.permission is Permission.ANYONE:
         return
-    seat, least = ctx.membership_or_none, _LEAST.get(command.permission)
-    if seat is not None and (least is None or seat.acts_as.rank >= least.rank):
+    membership, min_role = ctx.membership_or_none, _LEAST.get(command.permission)
+    if membership is not None and (min_role is None or membership.acts_as.rank >= min_role.rank):
         return
     if ctx.registry.permits(ctx, spec.path):
         return
-    if seat is None or least is None:
+    if membership is None or min_role is None:
         raise membership_required_error(ctx, command)
-    raise permission_denied(role_needed(ctx, least))
+    raise permission_denied(role_needed(ctx, min_role))
 
 
 def readable_dates(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
-    """The group where somebody asks, and its calendar. None if they may not read it."""
-    group, since = ctx.group_or_none, ctx.begins if ctx.group_or_none else None
-    if group is None or since is None or not can_read_pages(ctx):
+    """Return the context's group and the calendar events that the caller may see.
+
+    Returns:
+        The group and its events, or None if there is no group or the caller may not read its pages.
+    """
+    group = ctx.group_or_none
+    if group is None or not can_read_pages(ctx):
         return None
+    since = ctx.begins
     calendars = ctx.registry.get_hooks(hooks.calendar_events)
-    entries = (entry for calendar in calendars for entry in calendar(ctx.tx, group.id, since))
-    readable = [entry for entry in entries if entry.began >= since]
-    if ctx.is_outside:  # Strangers do not come into the call.
-        readable = [replace(entry, place="") for entry in readable]
+    events = (event for calendar in calendars for event in calendar(ctx.tx, group.id, since))
+    readable = [event for event in events if event.began >= since]
+    if ctx.is_outside:  # Outsiders must not get the link to a meeting.
+        readable = [replace(event, place="") for event in readable]
     return group, readable

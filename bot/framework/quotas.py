@@ -1,6 +1,6 @@
-"""How often people may do something in a day. So nobody floods a group.
+"""Daily quotas, which stop one member from flooding a group.
 
-What was done is counted from the record of the group. Coordinators are free, and so is time.
+Usage is counted from the group's audit log. Coordinators and scheduled jobs are exempt.
 """
 
 from __future__ import annotations
@@ -20,17 +20,19 @@ from bot.ports import T
 
 @frozen(kw_only=True)
 class DailyQuota:
-    """How often: `new` is for new members (`bot.models.members.NEW_MEMBER_PERIOD`)."""
+    """The number of times per day that a person may do something, by role."""
 
     member: int
     new: int
+    """The limit for non-members, and for members within `bot.models.members.NEW_MEMBER_PERIOD`."""
     facilitator: int
     text: Callable[[int], LazyText]
-    """What somebody reads who did it so often: the number, and what to do next."""
+    """`(count)`: the error message for a caller who has reached the limit, including what to do next."""
     kinds: tuple[str, ...] = ()
-    """The entries of the record that tell of it."""
+    """The kinds of audit entry that count towards the quota."""
 
     def of(self, role: Role, *, is_new: bool) -> int:
+        """Return the daily limit for a role. `is_new` does not affect facilitators and coordinators."""
         if role.rank >= Role.FACILITATOR.rank:
             return self.facilitator
         return self.new if is_new else self.member
@@ -39,18 +41,30 @@ class DailyQuota:
 def require_quota(
     ctx: CommandContext[T], budget: DailyQuota, *buttons: Button, spent: int | None = None
 ) -> None:
-    """Raises CommandError where the budget of the caller is spent. `spent`: how much of it, where the record does not tell
-    that."""
+    """Check that the caller has not used up a daily quota.
+
+    Args:
+        ctx: The caller's context, which must have a group.
+        quota: The limits.
+        *buttons: Buttons to offer with the error.
+        used: Today's usage, if it cannot be counted from the audit log.
+
+    Raises:
+        CommandError: The limit has been reached.
+    """
     if ctx.is_coordinator or not ctx.registry.has_budgets:
         return
-    seat, since, done, most = ctx.membership_or_none, get_quota_start(ctx), spent or 0, budget.new
-    if seat is not None:  # Who comes from outside has as much as a new member.
-        told, is_new = ctx.tx.done(ctx.group.id, seat, budget.kinds, since, ctx.now)
-        done, most = told if spent is None else spent, budget.of(seat.acts_as, is_new=is_new)
-    if done >= most:
-        raise CommandError(budget.text(done), buttons=buttons)
+    membership = ctx.membership_or_none
+    if membership is None:  # Non-members have the quota of a new member.
+        count, limit = spent or 0, budget.new
+    else:
+        logged, is_new = ctx.tx.done(ctx.group.id, membership, budget.kinds, get_quota_start(ctx), ctx.now)
+        count = logged if spent is None else spent
+        limit = budget.of(membership.acts_as, is_new=is_new)
+    if count >= limit:
+        raise CommandError(budget.text(count), buttons=buttons)
 
 
 def get_quota_start(ctx: CommandContext[T]) -> datetime:
-    """When the day began from which budgets are counted."""
+    """Return the start of the current day in the group's time zone, from which quotas are counted."""
     return start_of_day(ctx.now, ctx.group.zone)

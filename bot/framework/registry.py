@@ -26,17 +26,26 @@ V = TypeVar("V")
 
 
 def _by_name(pairs: Iterable[tuple[str, V]]) -> Mapping[str, V]:
-    named: dict[str, V] = {}
-    for name, what in pairs:
-        if name in named:
+    index: dict[str, V] = {}
+    for name, value in pairs:
+        if name in index:
             raise ValueError(f"two features claim {name!r}")
-        named[name] = what
-    return named
+        index[name] = value
+    return index
 
 
 class Registry(Generic[T]):
-    """What all features contribute, by name. `web`: our pages, where there are any. Without budgets people can do
-    everything as often as they like. Raises ValueError when two features claim the same name."""
+    """Everything that the installed features declare, indexed by name.
+
+    Args:
+        features: The features, in the order in which their listeners and hooks run.
+        web: The web adapter's services, or None if there are no web pages.
+        has_quotas: Whether daily quotas are enforced.
+        retention_period: How long a person may be in no group before they are erased, or None to keep them.
+
+    Raises:
+        ValueError: Two features declare the same name.
+    """
 
     def __init__(
         self,
@@ -48,29 +57,28 @@ class Registry(Generic[T]):
     ) -> None:
         self.features, self.web, self.has_budgets = features, web, has_budgets
         self.forgets_after = forgets_after
-        """Who has been in no group for so long is erased. None: nobody is."""
-        self.commands = _by_name((each.command.path, each) for one in features for each in one.commands)
+        self.commands = _by_name(
+            (handler.command.path, handler) for feature in features for handler in feature.commands
+        )
         self.jobs = _by_name((job.kind, job) for feature in features for job in feature.jobs)
-        self.entities = _by_name((each.kind, each) for one in features for each in one.entities)
-        self.messages = _by_name((each.kind, each) for one in features for each in one.messages)
+        self.entities = _by_name((lookup.kind, lookup) for feature in features for lookup in feature.entities)
+        self.messages = _by_name(
+            (message_type.kind, message_type) for feature in features for message_type in feature.messages
+        )
         self.letters = _by_name(
-            (each.letter.casefold(), (each.kind, one.name))
-            for one in features
-            for each in one.entities
-            if each.letter
+            (lookup.letter.casefold(), (lookup.kind, feature.name))
+            for feature in features
+            for lookup in feature.entities
+            if lookup.letter
         )
-        """The kind of thing that each letter of short ids stands for, and its feature."""
-        entries = _by_name(entry for one in features for entry in one.audit.items())
-        self.entries = {kind: each if isinstance(each, Text) else each.text for kind, each in entries.items()}
-        """Each kind of entry in words."""
-        self.unnamed = frozenset(
-            kind for kind, each in entries.items() if isinstance(each, AnonymousAuditText)
-        )
-        """Kinds of entries that are shown without the name of who did it."""
-        self.published = frozenset(
-            kind for kind, each in entries.items() if isinstance(each, PublicAuditText)
-        )
-        """Kinds of entries that the public may read whole."""
+        """By the lower-case letter of a short id: the kind of entity, and the name of its feature."""
+        audit = _by_name(entry for feature in features for entry in feature.audit.items())
+        self.entries = {kind: text if isinstance(text, Text) else text.text for kind, text in audit.items()}
+        """The description of each kind of audit entry."""
+        self.unnamed = frozenset(kind for kind, text in audit.items() if isinstance(text, AnonymousAuditText))
+        """The kinds of audit entry that are shown without their actor's name."""
+        self.published = frozenset(kind for kind, text in audit.items() if isinstance(text, PublicAuditText))
+        """The kinds of audit entry that the public may read in full."""
         self._hooks: dict[hooks.ExtensionPoint[Any], list[Any]] = {}
         for hook in (hook for feature in features for hook in feature.hooks):
             self._hooks.setdefault(hook.point, []).append(hook.contribution)
@@ -89,50 +97,55 @@ class Registry(Generic[T]):
         return [item for source in sources if source for item in source(context)]
 
     def emit(self, ctx: CommandContext[T], event: Event) -> list[LazyText]:
-        """Tells every feature that wants to know. Returns what they say to the person who asked."""
-        answers = (
+        """Call every feature's listener for an event, and return the texts that they have for the caller."""
+        results = (
             feature.listeners[type(event)](ctx, event)
             for feature in self.features
             if type(event) in feature.listeners
         )
-        return [words for words in answers if words is not None]
+        return [text for text in results if text is not None]
 
     def within(self, ctx: CommandContext[T], kind: str, record: Any) -> RelatedDetails:
-        """What other things add to the details of this one."""
+        """Combine what all features add to the details of an entity of the given `Lookup.kind`."""
         details = [
             lookup.within[kind](ctx, record) for lookup in self.entities.values() if kind in lookup.within
         ]
         return RelatedDetails(
-            tuple(block for each in details for block in each.blocks),
-            tuple(button for each in details for button in each.buttons),
-            tuple(button for each in details for button in each.manage),
-            tuple(block for each in details for block in each.first),
+            tuple(block for part in details for block in part.blocks),
+            tuple(button for part in details for button in part.buttons),
+            tuple(button for part in details for button in part.manage),
+            tuple(block for part in details for block in part.first),
         )
 
     def permits(self, ctx: CommandContext[T], path: str) -> bool:
-        """Whether the rules of the group let the caller's seat do what its role alone does not."""
+        """Return whether the group's own rules let the caller use a command that their role does not allow."""
         return any(grants(ctx, path) for grants in self.get_hooks(hooks.permission_grant))
 
     def waiting(self, ctx: CommandContext[T]) -> list[InboxItem]:
-        """What needs this person now, the most urgent first. Nothing that a closed group would refuse, and nothing of a
-        group that has not let them in."""
+        """List the caller's pending items, most urgent first.
+
+        Items are omitted if their buttons would change a closed group, or if the caller's membership in
+        their group is awaiting approval or deactivated.
+        """
         if ctx.person.id is None:
             return []
-        needs = [
-            need
+        items = [
+            item
             for source in self._list_inbox_sources(ctx.tx, ctx.person.id)
             for list_items in source.functions
-            for need in list_items(ctx)
-            if not need.buttons or self.offered(ctx.tx, (ButtonRow(need.buttons),), ctx.group_or_none)
+            for item in list_items(ctx)
+            if not item.buttons or self.offered(ctx.tx, (ButtonRow(item.buttons),), ctx.group_or_none)
         ]
-        if needs and (outside := ctx.tx.waits_at(ctx.person.id)):
-            needs = [need for need in needs if need.group not in outside]
-        return sorted(needs, key=lambda need: need.urgency)
+        if items and (inactive_ids := ctx.tx.waits_at(ctx.person.id)):
+            items = [item for item in items if item.group not in inactive_ids]
+        return sorted(items, key=lambda item: item.urgency)
 
     def _list_inbox_sources(self, tx: T, person_id: int) -> list[hooks.InboxSource]:
         """Return the sources that may have items for a person. One query runs all their prechecks."""
-        found = iter(tx.any_found(self.inbox_prechecks, person_id) if self.inbox_prechecks else ())
-        return [source for source in self.get_hooks(hooks.inbox_source) if not source.precheck or next(found)]
+        results = iter(tx.any_found(self.inbox_prechecks, person_id) if self.inbox_prechecks else ())
+        return [
+            source for source in self.get_hooks(hooks.inbox_source) if not source.precheck or next(results)
+        ]
 
     def waiting_for(
         self,
@@ -143,7 +156,16 @@ class Registry(Generic[T]):
         reader: UserLocale,
         group: Group | None,
     ) -> list[InboxItem]:
-        """The same for somebody who did not ask, for a message to them. Needs of `group` do not name it."""
+        """List a person's pending items outside a request, for a notification to them.
+
+        Args:
+            tx: The transaction.
+            now: The current time.
+            person: The recipient.
+            account: The account that will be notified.
+            locale: The recipient's locale.
+            group: A group whose items need not name it, or None.
+        """
         request = Request(
             id="", actor=account, channel=ChannelRef.private(account), source=RequestSource.CLOCK
         )
@@ -160,18 +182,30 @@ class Registry(Generic[T]):
         return self.waiting(ctx)
 
     def offered(self, tx: T, blocks: tuple[Block, ...], here: Group | None = None) -> tuple[Block, ...]:
-        """`blocks` without the buttons of closed groups, which would be refused. `here`: a group that this transaction
-        has read already."""
+        """Remove the buttons that would be refused because their group is closed.
 
-        def is_closed(group: int) -> bool:
-            return here.stage is GroupStatus.CLOSED if here and here.id == group else tx.is_closed(group)
+        Args:
+            tx: The transaction.
+            blocks: The blocks of a message.
+            loaded_group: A group that this transaction has already read, which saves a query.
+        """
+
+        def is_closed(group_id: int) -> bool:
+            return (
+                here.stage is GroupStatus.CLOSED if here and here.id == group_id else tx.is_closed(group_id)
+            )
 
         return without_refused_buttons(blocks, self._command, is_closed)
 
     def shown_by(self, short: str) -> type[Command] | None:
-        """The command that shows the thing with this short id on its page. None: such things have none."""
+        """Return the command that renders the web page for a short id such as D-14, or None if there is none."""
         return next(
-            (each.command for each in self.commands.values() if short[:2] in each.command.list_pages()), None
+            (
+                handler.command
+                for handler in self.commands.values()
+                if short[:2] in handler.command.list_pages()
+            ),
+            None,
         )
 
     def _command(self, path: str) -> type[Command] | None:

@@ -44,7 +44,7 @@ INEXACT: Final = "inexact"
 UNBOUND: Final = "unbound"
 """The words of a line that no parameter took."""
 UNDO: Final = "undo"
-"""Marks an **Undo** button (`offers.undo`): there is no confirmation, and the reply begins with "Undone"."""
+"""Marks an **Undo** button: there is no confirmation, and the reply begins with "Undone"."""
 THEN: Final = "then"
 """On **Join**: the key of the draft to execute after joining (`bot.engine.auto_join`)."""
 CHOSEN: Final = "chosen"
@@ -74,7 +74,7 @@ class Param:
     """One parameter of a command."""
 
     name: str
-    """As users type it."""
+    """The name that users type."""
     attribute: str
     """The field of the declaration, which may end in an underscore."""
     kind: ParamType
@@ -128,7 +128,7 @@ class CommandSignature:
     declared: tuple[Param, ...]
     """The fields of the declaration, in order."""
     params: tuple[Param, ...]
-    """The same, followed by those that the engine adds."""
+    """The declared parameters, followed by those that the engine adds."""
 
     @cached_property
     def path(self) -> str:
@@ -174,8 +174,8 @@ class CommandSignature:
         """
         entities = [param for param in self.positional if isinstance(param.kind, EntityParam)]
         if any(
-            p.required and p.kind.bare and isinstance(p.kind, TextParam | LongTextParam)
-            for p in self.positional
+            param.required and param.kind.bare and isinstance(param.kind, TextParam | LongTextParam)
+            for param in self.positional
         ):
             return entities
         return [
@@ -250,11 +250,13 @@ def _make_signature(command: type[Command]) -> CommandSignature:
     hints = get_type_hints(annotated, vars(sys.modules[command.__module__]), include_extras=True)
     declared: list[Param] = []
     for field in own_fields:
-        kinds = [kind for kind in get_args(hints[field.name]) if type(kind) in _DEFAULT_SYNTAX]
-        if len(kinds) != 1:
+        param_types = [
+            annotation for annotation in get_args(hints[field.name]) if type(annotation) in _DEFAULT_SYNTAX
+        ]
+        if len(param_types) != 1:
             raise TypeError(f"{command.__name__}.{field.name} carries no parameter kind")
         required = field.default is MISSING and field.default_factory is MISSING
-        declared.append(Param(field.name.rstrip("_"), field.name, kinds[0], required))
+        declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required))
     params = [*declared]
     if command.confirm.when and SURE not in hints:
         params.append(

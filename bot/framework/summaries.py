@@ -1,6 +1,6 @@
-"""What features tell the pinned card, *This week*, the digest of the coordinators, and calendars.
+"""The values that features contribute to the pinned card, digests, minutes and reports.
 
-These ask every feature, and know none of them. All pass through these types.
+These summaries collect from every feature through `bot.framework.hooks`, and import none of them.
 """
 
 from __future__ import annotations
@@ -20,139 +20,148 @@ if TYPE_CHECKING:
     from bot.framework.registry import Registry
 
 ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
+"""A lower bound that excludes nothing."""
 
 
 class SummarySection(StrEnum):
-    """What a feature can tell of the week."""
+    """A section of a summary to which features can contribute lines."""
 
     DECIDED = "decided"
     UNDECIDED = "undecided"
-    """What ended without a decision: a tie, too few votes, cancelled."""
+    """Polls that ended without a decision: tied, short of quorum or cancelled."""
     MINUTES = "minutes"
-    """Of meetings that ended. Only e-mails have them."""
+    """The minutes of meetings that have ended. Only emails include them."""
     OPEN = "open"
-    """What one can vote on now. `SummaryItem.at` is when it closes."""
+    """Polls that are open for voting. `SummaryItem.timestamp` is the closing time."""
     STANDING = "standing"
-    """How things are, one labelled line each: "Actions: 5 open, 1 late.". An item without a `label` is not
-    shown. One whose `at` is within the week is news: then *This week* is sent, even if nothing else happened."""
+    """The current state, in labelled lines: "Actions: 5 open, 1 overdue." Items without a `label` are not shown.
+
+    An item whose `timestamp` is within the week causes the weekly digest to be sent, even if nothing else happened.
+    """
     SERVING = "serving"
-    """For the top of the pinned card, one sentence each: "Ben facilitates until Mon 14 Dec."."""
+    """Sentences for the top of the pinned card: "Ben facilitates until Mon 14 Dec." """
     WORK = "work"
-    """Who does what, for the pinned card. What is late is `urgent`."""
+    """Who is doing what, for the pinned card. Overdue items are urgent."""
     UNREACHED = "unreached"
-    """For the pinned card: people on `SummaryContext.platform` whom no private message reaches."""
+    """People on `SummaryContext.platform` whom private messages do not reach, for the pinned card."""
     COMING = "coming"
-    """What begins or ends before `SummaryContext.until`. To coordinators also what needs care: it is `urgent`."""
+    """What begins or ends before `SummaryContext.until`. For coordinators, also urgent items that need attention."""
     TOPICS = "topics"
-    """What a meeting has to settle, whatever people add: a late action, an objection without an answer."""
+    """Items that are added to a meeting's agenda automatically, such as an overdue action item or an open
+    objection.
+    """
     OFFERS = "offers"
-    """What a group could set up. Coordinators read each of them once."""
+    """Features that the group could set up. Coordinators see each tip once."""
     PARTICIPATION = "participation"
-    """How many took part, in one sentence."""
+    """One sentence on how many members took part."""
     SUMMARY = "summary"
-    """For the report on the time from `since` until `until`: its numbers, in one line each."""
+    """The figures for a report on the context's period, one line each."""
     CARRIED_OUT = "carried out"
-    """For the same: each decision of that time, and earlier ones still worked on, as far as it was at its end."""
+    """For a report: the implementation status, at the period's end, of its decisions and of earlier ones in
+    progress.
+    """
     REPORTS = "reports"
-    """The report to read now, for the pinned card. Its button opens it."""
+    """The current report, for the pinned card. Its button opens the report."""
 
 
 @frozen(kw_only=True)
 class SummaryContext(Generic[T]):
-    """What somebody wants to know: of `group`, what happened after `since`, and what comes before `until`.
-    `coordinates` when they see what coordinators see. In a reading transaction."""
+    """A request for summary lines about a group, within a read-only transaction."""
 
     registry: Registry[T]
-    """Gives access to the other features, from which a meeting gathers its topics."""
+    """The other features, from which a meeting gathers its agenda items."""
     tx: T
     now: datetime
     group: Group
     since: datetime
+    """The start of the period for past events."""
     until: datetime
+    """The end of the period for upcoming events."""
     coordinates: bool
+    """Whether the reader may see what coordinators see."""
     person: int | None = None
-    """The id of the reader, if it is for one person."""
+    """The reader, if the summary is for one person."""
     is_outside: bool = False
-    """Whether the reader is outside the group. They learn nothing of a small stakeholder group."""
+    """Whether the reader is outside the group. Figures for small stakeholder groups are then withheld."""
     begins: datetime = ALWAYS
-    """The reader knows of nothing that began earlier (`Call.begins`)."""
+    """Entities that began earlier are hidden from the reader, as with `CommandContext.visible_since`."""
     platform: str = ""
-    """Where it is read, if it is for a channel."""
+    """The platform on which the summary is shown, if it is for a channel."""
 
 
 @frozen
 class SummaryItem:
-    """One line. `at` is when it happened, or will; lines of a section are sorted by it."""
+    """One line of a summary."""
 
     at: datetime
+    """When it happened or will happen. The lines of a section are sorted by this."""
     text: LazyText
     buttons: tuple[Button, ...] = ()
     urgent: bool = False
-    """It needs care: a late action, an objection without an answer, a stakeholder group that is silent."""
+    """Whether it needs attention, like an overdue action item, an open objection or a silent stakeholder group."""
     title: str = ""
-    """What people wrote, such as the question of a poll. It comes before `text`, and leads to its card."""
+    """User-written text, such as a poll's question. It precedes `text`, and links to the card."""
     card: tuple[str, str] = ("", "")
-    """The kind of message that shows the thing, and the thing's key."""
+    """The message kind and the entity key of the card that shows it."""
     label: LazyText | None = None
-    """What it is about, where it is `SummarySection.STANDING`."""
+    """The label of a line in `SummarySection.STATUS`."""
     about: str = ""
-    """The short id of the thing, where it may be a topic of a meeting. There it stands once. Several ids, parted
-    by blanks, are one topic."""
+    """The short ids, separated by spaces, that identify it as one agenda item. An agenda lists it only once."""
     short: str = ""
-    """The short id of the page to which its title leads in an e-mail."""
+    """The short id of the page that its title links to in an email."""
     opened_at: datetime | None = None
     """When it opened, if it is in `SummarySection.OPEN`."""
 
 
 class MeetingOutput(StrEnum):
-    """What a meeting brings, for the count on its card."""
+    """A kind of result that a meeting produces, which its card counts."""
 
     DECISION = "decision"
     PROPOSAL = "proposal"
-    """The meeting agreed on it, and those who were absent can still object."""
+    """Agreed at the meeting, but absent members can still object."""
     ACTION = "action"
 
 
 @frozen
 class MinutesLine:
-    """What happened during a meeting, in one line. It stands below the topic whose short id it is `about`, if there is
-    one."""
+    """One line of a meeting's minutes."""
 
     text: LazyText
     about: str
+    """The entity that it concerns. The line appears under that entity's agenda item, if there is one."""
     result: MeetingOutput | None = None
 
 
 @frozen
 class StakeholderShare:
-    """How much of one thing each stakeholder group has: votes, turns, actions. Never by person."""
+    """A count of votes, turns or action items by stakeholder group. It is never broken down by person."""
 
     what: LazyText
-    """The head of its column: "Voted"."""
+    """The heading of its column: "Voted"."""
     counts: Mapping[str, int]
 
 
 @frozen(kw_only=True)
 class DecisionSummary:
-    """A decision for other programs. It has only what the public would read."""
+    """The public facts about a decision, for webhooks."""
 
     entry: ListItem
-    """As in the list of decisions, and so in the feed."""
+    """The decision as it appears in the list of decisions and in the feed."""
     poll: str
     asked_at: datetime
     adopted: bool | None
     progress: str
-    """How far it is carried out: "under-way". Empty where there is nothing to carry out."""
+    """A status such as "under-way", or "" if there is nothing to implement."""
     is_done: bool
     parts: Mapping[str, str]
-    """The progress of each part that was adopted, by its number."""
+    """The implementation status of each adopted item of a multipart poll, by item number."""
 
 
 @frozen
 class PrivilegedAct:
-    """A kind of entry in which somebody uses power over others. Reports say how often, and name nobody."""
+    """A kind of audit entry that records the use of power over others. Reports count these without naming anyone."""
 
     words: Callable[[int], LazyText]
-    """"2 objections overruled"."""
+    """`(count)`: the line for a report, such as "2 objections overruled"."""
     undone_by: str = ""
-    """The kind of entry about the same thing that takes it back."""
+    """The kind of audit entry that reverses it, if it has the same subject."""

@@ -1,8 +1,11 @@
-"""What ends, moves or replaces something says so in one way, and can be taken back for an hour.
+"""Undo for commands that end, move or replace something. It is available for one hour.
 
-A handler answers with `ended(…)`. Its **Undo** is `undo_step(…)`: what was before waits in a draft of that person,
-where nobody can forge it. `take_back` checks the hour and the rights again, and gives it to `Handler.undo`. Where
-people can type the opposite command, its button is the Undo (`offers.undo`). `storage.account.change_notices` tells those concerned.
+A handler replies with `render_ended` and `make_undo_buttons`, which saves the previous state in a draft,
+where it cannot be forged. `execute_undo` checks the time and the permissions again, and passes that state
+to `Handler.undo`.
+
+If an opposite command exists, use `buttons.make_inverse_buttons` instead. `storage.account.change_notices`
+notifies the people affected.
 """
 
 from __future__ import annotations
@@ -26,37 +29,56 @@ from bot.rendering.phrases import text_or_erased
 
 UNDO_PERIOD: Final = timedelta(hours=1)
 _KEPT: Final = "before "
-"""How the path of such a draft begins. No command has it, so no window opens or changes the draft."""
+"""The prefix of such a draft's path. It matches no command, so no form can open or change the draft."""
 
 
 def render_ended(
     word: LazyText, what: LazyText, reason: str = "", buttons: Iterable[Button] = ()
 ) -> tuple[Block, ...]:
-    """The answer: what happened, to what, why, and what can be done now."""
-    why = (Paragraph(Text("Reason: {reason}", reason=text_or_erased(reason))),) if reason else ()
-    offered = tuple(buttons)
-    return StatusLine(word, what), *why, *((ButtonRow(offered),) if offered else ())
+    """Render the standard reply of a command that ends, moves or replaces something.
+
+    Args:
+        label: What happened, such as "Cancelled:".
+        subject: What it happened to.
+        reason: The reason that the caller gave, or "".
+        buttons: What can be done next, usually **Undo**.
+    """
+    reason_blocks = (Paragraph(Text("Reason: {reason}", reason=text_or_erased(reason))),) if reason else ()
+    row = tuple(buttons)
+    return StatusLine(word, what), *reason_blocks, *((ButtonRow(row),) if row else ())
 
 
 def make_undo_buttons(ctx: CommandContext[T], command: type[Command], **before: Any) -> tuple[Button, ...]:
-    """**Undo** for this step; none if it is an Undo itself. `before` has to fit into JSON. Moments come back in ISO
-    form."""
+    """Save the state that a command replaces, and make the **Undo** button that restores it.
+
+    Args:
+        ctx: The handler's context.
+        command: The command whose `Handler.undo` restores the state.
+        **previous_state: JSON-serialisable values. Datetimes are allowed, and come back as ISO 8601 strings.
+
+    Returns:
+        The button, or an empty tuple if this request is itself an undo.
+    """
     if ctx.is_undo:
         return ()
-    key, given = ctx.generate_key(), {"before": json.dumps(before, default=datetime.isoformat)}
-    ctx.tx.keep_draft(key, Draft(str(ctx.account), _KEPT + command.path, given), ctx.now)
+    key, values = ctx.generate_key(), {"before": json.dumps(before, default=datetime.isoformat)}
+    ctx.tx.keep_draft(key, Draft(str(ctx.account), _KEPT + command.path, values), ctx.now)
     return make_inverse_buttons("undo", *ctx.group.mark, ("step", key))
 
 
 def take_back(ctx: CommandContext[T], step: str) -> Reply:
-    """Performs **Undo**, once. Raises CommandError."""
+    """Reverse the command whose previous state is in a draft, and return the reply.
+
+    Raises:
+        CommandError: The undo period is over, it was undone already, or the caller has lost the permission.
+    """
     draft = ctx.tx.draft(step, str(ctx.account), ctx.now)
     if draft is None or not draft.path.startswith(_KEPT) or ctx.now - (draft.at or ctx.now) >= UNDO_PERIOD:
         raise undo_expired_error(Text("An hour has passed."))
     if not draft.given:
         raise CommandError(Text("This was done already."))
     handler = ctx.registry.commands[draft.path.removeprefix(_KEPT)]
-    assert handler.undo is not None, "who offers it says how"
+    assert handler.undo is not None, "a command that offers Undo must set Handler.undo"
     require_permission(ctx, get_signature(handler.command), {})
     reply = handler.undo(ctx, json.loads(draft.given["before"]))
     ctx.tx.keep_draft(step, Draft(draft.account, draft.path, {}), ctx.now)
@@ -64,5 +86,5 @@ def take_back(ctx: CommandContext[T], step: str) -> Reply:
 
 
 def undo_conflict_error() -> CommandError:
-    """Where **Undo** would take back what somebody else did afterwards."""
+    """Make the error for an **Undo** that would overwrite a later change."""
     return undo_expired_error(Text("It has changed since."))

@@ -1,8 +1,8 @@
-"""The one gate for what people outside may know of a group. Pages, feeds, files, search, agendas, minutes and calendars
-all ask here.
+"""The rules for what outsiders may see of a group, used by pages, feeds, files, search, minutes and calendars.
 
-They know of nothing from before the group was public, and of no single vote. A list asks `Call.begins`, a result is
-made by `outcome_of(…, public=call.is_outside)`, and one thing that names another asks `shows_id`.
+Outsiders see no individual ballot, and nothing from before the group became public. Lists filter by
+`CommandContext.visible_since`, poll results are restricted if `CommandContext.is_outsider`, and a reference
+to another entity is checked with `is_id_visible`.
 """
 
 from __future__ import annotations
@@ -19,15 +19,19 @@ from bot.ports import T
 
 
 def is_visible(ctx: CommandContext[T], kind: str, thing: object) -> bool:
-    """Whether the caller may know of a thing of this kind (`Lookup.kind`)."""
+    """Return whether the caller may see an entity of the given `Lookup.kind`."""
     if not ctx.is_outside:
         return True
-    began = ctx.registry.entities[kind].began(thing)
-    return not ctx.is_public if began is None else began >= ctx.begins  # A stakeholder group has no page.
+    started_at = ctx.registry.entities[kind].began(thing)
+    # An entity without a start time, such as a stakeholder group, has no public page.
+    return not ctx.is_public if started_at is None else started_at >= ctx.begins
 
 
 def shows_id(ctx: CommandContext[T], short: str) -> bool:
-    """The same by its short id, such as P-1. False for an id of nothing."""
+    """Return whether the caller may see the entity with a short id such as P-1.
+
+    For an outsider, this is also False if there is no such entity.
+    """
     if not ctx.is_outside:
         return True
     kind, _ = ctx.registry.letters[short[0].casefold()]
@@ -38,13 +42,18 @@ def shows_id(ctx: CommandContext[T], short: str) -> bool:
 
 
 def is_public(registry: Registry[T], group: Group, kind: str, thing: object, at: datetime) -> bool:
-    """Whether everybody can open the page of a thing now: for messages, which nobody asked for."""
-    began, since = registry.entities[kind].began(thing), group.public_from
-    return bool(group.address) and since is not None and began is not None and since <= min(began, at)
+    """Return whether anyone can open an entity's web page now. This is for messages, which have no caller."""
+    started_at, public_from = registry.entities[kind].began(thing), group.public_from
+    return (
+        bool(group.address)
+        and public_from is not None
+        and started_at is not None
+        and public_from <= min(started_at, at)
+    )
 
 
 def as_public(ctx: CommandContext[T], group: Group) -> CommandContext[T]:
-    """The same call as if the public asked: for a text that is written now, and read by them later."""
+    """Return a copy of the context with an anonymous visitor as the caller, to render text for the public."""
     request = replace(ctx.request, actor=SystemActor.PUBLIC)
     return replace(
         ctx, request=request, person=Person(None, "", "", ""), group_or_none=group, membership_or_none=None

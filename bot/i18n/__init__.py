@@ -1,7 +1,8 @@
-"""Words for people: translatable messages with typed arguments, never ready sentences.
+"""Translatable text and message catalogues.
 
-The English text is in the code, and catalogues have the other languages. The markup of a platform writes each
-argument. A `str` is always something that a user typed, and is escaped. Only an `AccountRef` may ping.
+A message is an English template with typed arguments, and is only formatted once its recipient is known.
+Catalogues hold the other languages, and a platform's markup renders each argument. A `str` argument is
+always treated as user input and escaped. Only an `AccountRef` can ping.
 """
 
 from __future__ import annotations
@@ -18,28 +19,28 @@ from bot.frozen import frozen
 
 @frozen
 class Code:
-    """Something to type or a short id, written as it is: `/poll show P-12`. A `Text` is an example in each language."""
+    """A command or short id that is shown literally, such as `/poll show P-12`. A `Text` is translated first."""
 
     text: str | Text
 
 
 @frozen
 class Bold:
-    """Set in bold where the platform can."""
+    """An argument that is shown in bold where the platform supports it."""
 
     arg: TextArg
 
 
 @frozen
 class Quoted:
-    """What somebody wrote, amid our own lines. Each further line begins with a bar: none passes for ours."""
+    """Multi-line user text. Continuation lines are prefixed with a bar, so none can pass for the bot's own."""
 
     arg: TextArg
 
 
 @frozen
 class Link:
-    """Leads to a message, where the platform can: the question of a poll to its card. Or to a URL of our own."""
+    """A link to a message, such as a poll's card, or to one of Convenor's URLs, where the platform supports it."""
 
     arg: TextArg
     to: MessageRef | str
@@ -47,22 +48,24 @@ class Link:
 
 @frozen
 class RelativeTime:
-    """A moment after "closes", "opens" or "closed": how far away it is, where the platform keeps that right."""
+    """A date and time after "closes", "opens" or "closed", shown as relative where the platform updates it."""
 
     at: datetime
 
 
 @frozen
 class ShortDateTime:
-    """A moment after "until": "Tue 8 Dec, 12:00"."""
+    """A date and time in short form, for use after "until": "Tue 8 Dec, 12:00"."""
 
     at: datetime
 
 
 @frozen
 class DueDate:
-    """A whole day after "due", or alone in a list: how far away it is, where the platform keeps that right. With a
-    `zone` it is the same day for all readers: the one on that clock."""
+    """A date after "due" or on its own in a list, shown as relative where the platform updates it.
+
+    With a `timezone`, all recipients see the date in that time zone rather than in their own.
+    """
 
     at: datetime
     zone: str = ""
@@ -70,73 +73,77 @@ class DueDate:
 
 @frozen
 class ShortDay:
-    """A whole day after "until", "from" or "on": "Tue 8 Dec". For its `zone` see `Due`."""
+    """A date in short form, for use after "until", "from" or "on": "Tue 8 Dec".
+
+    With a `timezone`, all recipients see the date in that time zone rather than in their own.
+    """
 
     at: datetime
     zone: str = ""
 
 
 ShortDate = RelativeTime | ShortDateTime | DueDate | ShortDay
-"""As short as the words before it allow, on the reader's clock."""
+"""Any of the short date arguments."""
 
 
 @frozen
 class LongDate:
-    """A calendar day in full, of the moment `at` in the reader's zone: for minutes and documents."""
+    """A date written in full, in the recipient's time zone, for minutes and documents."""
 
     at: datetime
 
 
 @frozen
 class Deadline:
-    """A moment that binds people in several zones: as the reader's clock shows it, and in UTC to the minute."""
+    """A time that binds people in several time zones, shown both in local time and in UTC."""
 
     at: datetime
 
 
 @frozen
 class TimezoneCity:
-    """The place of a time zone, as the reader's language calls it: "Ciudad de México"."""
+    """The city of a time zone, named in the recipient's language: "Ciudad de México"."""
 
     zone: str
 
 
 @frozen
 class StakeholderName:
-    """The name of a stakeholder group. Usual ones follow the reader: "civil society" where the group says "société
-    civile"."""
+    """The name of a stakeholder group. Standard names are translated: "société civile" to "civil society"."""
 
     name: str
 
 
 @frozen
 class TextList:
-    """Several arguments joined as the language joins them: "a, b and c"."""
+    """Several arguments, joined according to the recipient's language: "a, b and c"."""
 
     items: tuple[TextArg, ...]
     alternatives: bool = False
-    """One of them is enough: "a, b or c"."""
+    """Whether to join with "or" instead of "and"."""
 
 
 @frozen
 class Text:
-    """A message: `Text("{who} opened {poll}", who="Ana", poll=Code("P-1"))`.
+    """A translatable message: `Text("{name} opened {poll}", name="Ana", poll=Code("P-1"))`.
 
-    What an argument means is told by its type:
-    - `str`: what a user typed
-    - `datetime` (aware): a moment in the reader's zone
-    - `timedelta`: how far from now, "in 3 days" or "3 days ago"
-    - `AccountRef`: a mention that pings. `ChannelRef`: a mention of a channel
+    The type of an argument determines how it is rendered:
 
-    Where one English word means two things, `context` tells translators which: `Text("Next", context="page")`.
+    - `str`: user input, which is escaped
+    - `datetime` (timezone-aware): a date and time in the recipient's time zone
+    - `timedelta`: a relative time, such as "in 3 days" or "3 days ago"
+    - `AccountRef`: a mention that pings
+    - `ChannelRef`: a mention of a channel
+
+    If an English text has two meanings, `context` tells translators which is meant: `Text("Next", context="page")`.
     """
 
     source: str
     args: Mapping[str, TextArg]
     context: str
 
-    # Positional-only: an argument of a message may have any name but `context`. That is a text, typed as its neighbours
-    # are, so that any mapping of arguments fits.
+    # `source` is positional-only so that an argument can have any name except `context`. That is annotated as
+    # `TextArg` so that any mapping of arguments can be unpacked into the call.
     def __init__(self, source: str, /, *, context: TextArg = "", **args: TextArg) -> None:
         object.__setattr__(self, "source", source)
         object.__setattr__(self, "args", MappingProxyType(args))
@@ -154,18 +161,18 @@ def _text(source: str, args: dict[str, TextArg], context: str) -> Text:
 
 
 def our_text(source: str) -> Text:
-    """A text that stands in another file of ours than the code."""
+    """Make a translatable message from a trusted string that is not a literal, such as a preset's title."""
     return Text(source)
 
 
 def changed(text: Text, args: Mapping[str, TextArg]) -> Text:
-    """The same message with other arguments."""
+    """Return a copy of a message with different arguments."""
     return _text(text.source, dict(args), text.context)
 
 
 @frozen
 class Plural:
-    """A message whose words depend on the number `n`: `Plural("{n} ballot", "{n} ballots", n=3)`."""
+    """A translatable message that depends on the number `n`: `Plural("{n} ballot", "{n} ballots", n=3)`."""
 
     one: str
     many: str
@@ -207,22 +214,22 @@ LazyText = Text | Plural
 
 
 def with_each(words: LazyText, change: Callable[[TextArg], TextArg]) -> LazyText:
-    """The same message with each of its parts changed, also within others."""
+    """Return a copy of a message with `transform` applied to every leaf argument, at any depth."""
 
-    def within(arg: TextArg) -> TextArg:
+    def visit(arg: TextArg) -> TextArg:
         match arg:
             case Text() | Plural():
                 return with_each(arg, change)
             case Bold() | Quoted():
-                return type(arg)(within(arg.arg))
+                return type(arg)(visit(arg.arg))
             case Link():
-                return Link(within(arg.arg), arg.to)
+                return Link(visit(arg.arg), arg.to)
             case TextList():
-                return TextList(tuple(map(within, arg.items)))
+                return TextList(tuple(map(visit, arg.items)), arg.alternatives)
             case _:
                 return change(arg)
 
-    args = {name: within(arg) for name, arg in words.args.items()}
+    args = {name: visit(arg) for name, arg in words.args.items()}
     if isinstance(words, Text):
         return changed(words, args)
     del args["n"]
@@ -230,18 +237,20 @@ def with_each(words: LazyText, change: Callable[[TextArg], TextArg]) -> LazyText
 
 
 def source_of(words: LazyText) -> str:
-    """The English text, with its placeholders."""
+    """Return the English template of a message. For a `Plural`, this is the plural form."""
     return words.source if isinstance(words, Text) else words.many
 
 
 def verbatim(typed: str) -> Text:
-    """What a person typed, as a message of its own: escaped everywhere, never translated."""
+    """Wrap user input as a message, which is always escaped and never translated."""
     return Text("{typed}", typed=typed)
 
 
 def join_and(*items: TextArg) -> TextList:
+    """Make a list argument that is joined with "and" in the recipient's language."""
     return TextList(tuple(items))
 
 
 def join_or(*items: TextArg) -> TextList:
+    """Make a list argument that is joined with "or" in the recipient's language."""
     return TextList(tuple(items), alternatives=True)

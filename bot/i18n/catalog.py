@@ -1,8 +1,8 @@
-"""Languages: translations, and numbers, days, distances and lists as each language writes them.
+"""Translation lookup, language negotiation, and locale-aware formatting of numbers, dates and lists.
 
-The only module that knows Babel and gettext, and it loads them on first need.
-A catalogue is read straight from its `.po` file, so there is no compile step.
-A language is its code, as `languages()` has it; one that we do not speak is written in English.
+Babel and gettext are imported on first use. Catalogues are read directly from their `.po` files, so there
+is no compile step. A language is identified by its code, as `list_languages` returns it, and unsupported
+languages fall back to English.
 """
 
 from __future__ import annotations
@@ -25,22 +25,22 @@ if TYPE_CHECKING:
 FOLDER = Path(__file__).parents[2] / "commands" / "locales"
 FILE = Path("LC_MESSAGES", "convenor.po")
 SOURCE_LANGUAGE = "en"
-"""The language of the texts in the code."""
+"""The language of the messages in the source code."""
 
 CONTEXT_END = "\4"
-"""Between the context of a text and the text, as gettext joins them."""
+"""The character that gettext puts between a message's context and its text."""
 Translation = str | tuple[str, ...]
-"""One text, or all plural forms."""
+"""A translated text, or all its plural forms."""
 LABELLED = "{label}:"
-"""How a language sets a colon."""
+"""The message whose translation defines how a language writes a colon."""
 
-_INTERNATIONAL = ("en", "IE")
-"""English for the world: 1 December, 24 hours, no comma before "and" or behind the weekday."""
+_INTERNATIONAL = "en_IE"
+"""The locale for international English: "1 December", the 24-hour clock and no serial comma."""
 _CODE = re.compile(r"[a-z]{2,3}(_[a-z0-9]{2,8})*")
 _RIGHT_TO_LEFT = frozenset(("ar", "ckb", "dv", "fa", "he", "ks", "ps", "sd", "syr", "ug", "ur", "yi"))
 _WIDELY_SPOKEN = "bn de fa hi id it ja ko nl pl sw tr uk ur vi"
 _LONGEST = 64
-"""Characters of the longest name of a language that is looked up."""
+"""The longest language or country name that is looked up, in characters."""
 
 _UNITS: tuple[tuple[Literal["year", "day", "hour", "minute", "second"], int], ...] = (
     ("year", 31_557_600),
@@ -49,19 +49,21 @@ _UNITS: tuple[tuple[Literal["year", "day", "hour", "minute", "second"], int], ..
     ("minute", 60),
     ("second", 1),
 )
-"""Seconds. No weeks and months: "in 30 days" is exact where "in 1 month" is not."""
+"""The units of relative times, in seconds. Weeks and months are omitted: "in 30 days" is exact, and "in 1
+month" is not.
+"""
 _PLENTY = 3
-"""So many of a unit are exact enough."""
+"""The count from which a unit is always precise enough."""
 _SLACK = 0.05
-"""Fewer are, if rounding changes them by this part at most."""
+"""The relative rounding error that is acceptable for a smaller count."""
 
 _SMALL = 1000
-"""Numbers below are written with their digits alone in every language."""
+"""The lowest number whose digits any language groups."""
 
 
 @frozen
 class Catalogue:
-    """The translations into one language. `form` gives the plural form for a number."""
+    """The translations for one language. `plural_index` selects the plural form for a number."""
 
     messages: Mapping[str, Translation]
     form: Callable[[int], int]
@@ -84,7 +86,7 @@ def read_catalogue(written: str) -> Catalogue:
 
 
 def list_languages() -> tuple[str, ...]:
-    """The languages that we speak, English first."""
+    """List the codes of the languages that have a catalogue, with English first."""
     return _languages(FOLDER)
 
 
@@ -101,33 +103,36 @@ def _catalogue(folder: Path, language: str) -> Catalogue | None:
 
 
 def translate(source: str, language: str, context: str = "") -> str:
-    """The translation of an English text, or the text itself where there is none."""
-    catalogue = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
-    if catalogue is None:
+    """Return the translation of an English text, or the text itself if there is none."""
+    translations = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
+    if translations is None:
         return source
-    messages = catalogue.messages
+    messages = translations.messages
     return _one(messages.get(key(source, context))) or _made(source, context, messages) or source
 
 
 def key(source: str, context: str) -> str:
-    """By which a catalogue knows a text."""
+    """Return the catalogue key for a text and its context."""
     return context + CONTEXT_END + source if context else source
 
 
 def plainer(source: str, context: str, known: Container[str]) -> str | None:
-    """The key of the text from which this one is made, so that nobody translates both: "done" for "Done:"."""
+    """Return the key of the text that this one is derived from, such as "done" for "Done:", or None.
+
+    This spares translators the variants that only add a capital letter or a colon.
+    """
     if not source[:1].isupper():
-        return None  # Also the names of parameters, which end in a colon.
+        return None  # This also excludes parameter names, which end in a colon.
     word = source.removesuffix(":")
-    made_from = (key(each, context) for each in (word[:1].lower() + word[1:], word) if each != source)
-    return next((each for each in made_from if each in known), None)
+    base_keys = (key(base, context) for base in (word[:1].lower() + word[1:], word) if base != source)
+    return next((base_key for base_key in base_keys if base_key in known), None)
 
 
 def _made(source: str, context: str, messages: Mapping[str, Translation]) -> str:
-    found = _one(messages.get(plainer(source, context, messages) or ""))
-    if found and source.endswith(":"):
-        found = _one(messages.get(LABELLED)).replace("{label}", found) or f"{found}:"
-    return found[:1].upper() + found[1:]
+    translation = _one(messages.get(plainer(source, context, messages) or ""))
+    if translation and source.endswith(":"):
+        translation = _one(messages.get(LABELLED)).replace("{label}", translation) or f"{translation}:"
+    return translation[:1].upper() + translation[1:]
 
 
 def _one(found: Translation | None) -> str:
@@ -135,35 +140,35 @@ def _one(found: Translation | None) -> str:
 
 
 def translate_plural(one: str, many: str, n: int, language: str) -> str:
-    """The translation of a text in the plural form of the language for `n`; at worst the English one."""
-    catalogue = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
-    found = catalogue.messages.get(one) if catalogue else None
-    if catalogue and isinstance(found, tuple):
-        form = catalogue.form(abs(n))
-        found = found[form] if form < len(found) else None
-    return _one(found) or (one if n == 1 else many)
+    """Return the translated plural form for `n`, falling back to English."""
+    translations = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
+    translation = translations.messages.get(one) if translations else None
+    if translations and isinstance(translation, tuple):
+        form = translations.form(abs(n))
+        translation = translation[form] if form < len(translation) else None
+    return _one(translation) or (one if n == 1 else many)
 
 
 def get_text_direction(language: str) -> Literal["ltr", "rtl"]:
+    """Return the writing direction of a language or locale code."""
     return "rtl" if language.replace("_", "-").partition("-")[0].lower() in _RIGHT_TO_LEFT else "ltr"
 
 
-# Which language is meant
+# Language negotiation
 
 
 def negotiate_language(language: str) -> str:
-    """The language in which we write to a reader of `language`: the same, the one that it belongs to ("fr"
-    for "fr-CA"), or English."""
-    return (
-        language
-        if language == SOURCE_LANGUAGE or language in list_languages()
-        else _by_code(FOLDER, language) or SOURCE_LANGUAGE
-    )
+    """Return the supported language that best matches a code: itself, "fr" for "fr-CA", or English."""
+    if language == SOURCE_LANGUAGE or language in list_languages():
+        return language
+    return _by_code(FOLDER, language) or SOURCE_LANGUAGE
 
 
 def find_language(typed: str) -> str | None:
-    """The language that somebody typed: its code ("fr", "fr-CA") or its name in any language that
-    we speak ("French", "français", "anglais"). None when it is not one of ours."""
+    """Return the supported language that a code or a name refers to, or None.
+
+    The name may be in any supported language: "French", "français" or "francés".
+    """
     if not typed:
         return None
     return _by_code(FOLDER, typed) or (
@@ -172,9 +177,12 @@ def find_language(typed: str) -> str | None:
 
 
 def any_language(typed: str) -> str | None:
-    """The same for languages that we do not speak: "sw" for "Swahili", "souahéli" and "Kiswahili"."""
-    if (known := find_language(typed)) or len(typed) > _LONGEST:
-        return known
+    """Return the code of a language even if it is not supported, or None if the name is unknown.
+
+    For example, "Swahili", "souahéli" and "Kiswahili" all give "sw".
+    """
+    if (supported := find_language(typed)) or len(typed) > _LONGEST:
+        return supported
     name = fold_text(typed)
     return _every_name().get(name) or _own_names().get(name)
 
@@ -183,76 +191,86 @@ def any_language(typed: str) -> str | None:
 def _every_name() -> Mapping[str, str]:
     from babel import localedata
 
-    named = [(name, code) for ours in list_languages() for code, name in _parsed(ours).languages.items()]
-    known = {code for _, code in named if code.isalpha() and localedata.exists(code)}
-    return {fold_text(name): code for name, code in named if code in known} | {code: code for code in known}
+    named = [
+        (name, code) for language in list_languages() for code, name in _parsed(language).languages.items()
+    ]
+    codes = {code for _, code in named if code.isalpha() and localedata.exists(code)}
+    return {fold_text(name): code for name, code in named if code in codes} | {code: code for code in codes}
 
 
 @lru_cache
 def _own_names() -> Mapping[str, str]:
-    """What widely spoken languages call themselves. Reading those of all would take seconds."""
+    """Map the native names of widely spoken languages to their codes. Loading all would take seconds."""
     return {fold_text(get_native_name(code)): code for code in _WIDELY_SPOKEN.split()}
 
 
 @lru_cache(maxsize=512)
 def _by_code(folder: Path, typed: str) -> str | None:
     code = typed.strip().replace("-", "_").partition(".")[0].casefold()
-    ours = {language.casefold(): language for language in _languages(folder)}
+    supported = {language.casefold(): language for language in _languages(folder)}
     if len(code) > _LONGEST or not _CODE.fullmatch(code):
         return None
-    while code and code not in ours:
+    while code and code not in supported:
         code = code.rpartition("_")[0]
-    return ours.get(code)
+    return supported.get(code)
 
 
 @lru_cache
 def _names(folder: Path) -> dict[str, str]:
-    ours = _languages(folder)
-    shown = [(_parsed(language).get_display_name(reader), language) for language in ours for reader in ours]
-    spoken = {fold_text(name): language for name, language in shown if name}
-    # Chinese has a word for a language as it is spoken, and one as it is written: 英语, 英文.
+    supported = _languages(folder)
+    names = [
+        (_parsed(language).get_display_name(display_language), language)
+        for language in supported
+        for display_language in supported
+    ]
+    spoken = {fold_text(name): language for name, language in names if name}
+    # Chinese has separate names for a spoken and a written language: 英语, 英文.
     written = {f"{name[:-1]}文": language for name, language in spoken.items() if name[-1] == "语"}
     return written | spoken
 
 
 def country(typed: str) -> str:
-    """The code of the country that somebody typed in a language of ours: "SN" for "Sénégal". Empty for none."""
+    """Return the code of a country named in a supported language ("SN" for "Sénégal"), or ""."""
     return countries().get(fold_text(typed.replace("'", "’")), "") if len(typed) <= _LONGEST else ""
 
 
 @lru_cache
 def countries() -> Mapping[str, str]:
-    """The code of each country by its names in our languages, in small letters without accents."""
+    """Return the country codes by normalised country name, in all supported languages."""
     named = [_parsed(language).territories for language in list_languages()]
     return {fold_text(name): code for names in named for code, name in names.items() if code.isalpha()}
 
 
 def cities_in(language: str) -> Mapping[str, str]:
-    """What people call the city of each time zone: "Le Caire" for Africa/Cairo."""
-    return {zone: about["city"] for zone, about in _parsed(language).time_zones.items() if "city" in about}
+    """Return a language's city name for each time zone: "Le Caire" for Africa/Cairo."""
+    return {
+        timezone: details["city"]
+        for timezone, details in _parsed(language).time_zones.items()
+        if "city" in details
+    }
 
 
 def get_native_name(language: str) -> str:
-    """What a language calls itself: "français"."""
+    """Return the name of a language in that language: "français"."""
     if language == SOURCE_LANGUAGE:
         return "English"
     return _parsed(language).get_display_name(language) or language
 
 
 def fold_text(name: str) -> str:
-    """For comparing what people type: without accents, capitals and blanks around."""
-    if name.isascii():  # Nearly always.
+    """Normalise text for comparison: lower case, without accents or surrounding whitespace."""
+    if name.isascii():  # Fast path.
         return name.strip().lower()
     letters = unicodedata.normalize("NFKD", name.strip().casefold())
     return "".join(letter for letter in letters if not unicodedata.combining(letter))
 
 
-# How a language writes
+# Formatting
 
 
 def number(n: int | Fraction, language: str) -> str:
-    """A whole number with its digits grouped, or a fraction such as 2/3."""
-    if not isinstance(n, int):  # What is a `Fraction` is slower to tell.
+    """Format an integer with grouped digits, or a fraction such as 2/3."""
+    if not isinstance(n, int):  # An `isinstance` check for `Fraction` is slower.
         if n.denominator != 1:
             return f"{n.numerator}/{n.denominator}"
         n = n.numerator
@@ -264,61 +282,65 @@ def number(n: int | Fraction, language: str) -> str:
 
 
 def day(on: date, language: str) -> str:
-    """A day with its weekday and year, in full: "Tuesday 1 December 2026"."""
+    """Format a date with its weekday and year: "Tuesday 1 December 2026"."""
     return _day(on, "full", language)
 
 
 def long_day(on: date, language: str) -> str:
-    """A day of the months to come: "Tuesday 1 December"."""
+    """Format a date with its weekday but without its year: "Tuesday 1 December"."""
     return _day(on, "MMMEd", language, in_full=True)
 
 
 def short_day(on: date, language: str, *, year: bool) -> str:
-    """A day in few letters: "Tue 8 Dec"."""
+    """Format a date with an abbreviated weekday and month: "Tue 8 Dec"."""
     return _day(on, "yMMMEd" if year else "MMMEd", language)
 
 
 def day_and_year(on: date, language: str) -> str:
-    """A day as people cite it: "1 February 2027"."""
+    """Format a date with its year but without its weekday: "1 February 2027"."""
     return _day(on, "long", language)
 
 
 def day_and_month(on: date, language: str) -> str:
-    """A day without its weekday and year: "1 February"."""
+    """Format a date without its weekday or year: "1 February"."""
     return _day(on, "MMMMd", language)
 
 
 def _day(on: date, parts: str, language: str, *, in_full: bool = False) -> str:
-    """`parts`: a skeleton, as Unicode calls it. The language knows their order, and what is between them."""
+    """Format a date by a Unicode CLDR skeleton, or in the "full" or "long" style."""
     from babel.dates import format_date
 
     locale = _locale(language)
     if parts in ("full", "long"):
-        written = format_date(on, parts, locale)
+        formatted = format_date(on, parts, locale)
     else:
         pattern = str(locale.datetime_skeletons[parts])
         if in_full:
             pattern = re.sub("[Ec]+", "EEEE", re.sub("MMM+", "MMMM", pattern))
-        written = format_date(on, pattern, locale)
+        formatted = format_date(on, pattern, locale)
     if negotiate_language(language) == SOURCE_LANGUAGE:
-        # Our English dates have no comma after the weekday, and three letters for every short month.
-        return re.sub(r"Sept\b", "Sep", written.replace(",", ""))
-    # French counts the first day of a month with an ordinal, which the locale data do not know.
-    return re.sub(r"\b1 ", "1er ", written, count=1) if on.day == 1 and language.startswith("fr") else written
+        # English dates are written without a comma after the weekday, and with three-letter months.
+        return re.sub(r"Sept\b", "Sep", formatted.replace(",", ""))
+    # French uses an ordinal for the first day of a month, which the locale data do not cover.
+    return (
+        re.sub(r"\b1 ", "1er ", formatted, count=1)
+        if on.day == 1 and language.startswith("fr")
+        else formatted
+    )
 
 
 def city(zone: str, language: str) -> str:
-    """What a language other than English calls the place of a time zone: "Ciudad de México" for America/Mexico_City."""
+    """Return a language's name for the city of a time zone: "Ciudad de México"."""
     from babel.dates import get_timezone_location
 
     return get_timezone_location(zone, locale=_locale(language), return_city=True)
 
 
 def distance(delta: timedelta, language: str) -> str:
-    """How far from now: "in 3 days", "36 hours ago".
+    """Format an offset from now: "in 3 days", "36 hours ago".
 
-    In the largest unit with a number of at least 3, or in a larger one if rounding changes it by at most 5 %: 36 hours
-    are not "1 day", but 2 days less a second are "2 days".
+    The unit is the largest one with a count of at least 3, or with a rounding error of at most 5 %. Thus 36
+    hours are not "1 day", but 2 days less a second are "2 days".
     """
     seconds = abs(delta.total_seconds())
     unit, length = next((unit for unit in _UNITS if _fits(seconds, unit[1])), _UNITS[-1])
@@ -326,7 +348,7 @@ def distance(delta: timedelta, language: str) -> str:
     from babel.dates import format_timedelta
 
     rounded = timedelta(seconds=count * length)
-    # We choose the unit ourselves: Babel's threshold is out of reach.
+    # An infinite threshold stops Babel from choosing a different unit.
     return format_timedelta(
         rounded if delta >= timedelta(0) else -rounded,
         granularity=unit,
@@ -342,7 +364,7 @@ def _fits(seconds: float, length: int) -> bool:
 
 
 def joined(items: Sequence[str], language: str, *, alternatives: bool = False) -> str:
-    """Items in one enumeration: "a, b and c", or "a, b or c"."""
+    """Join items as a language does: "a, b and c", or "a, b or c" for alternatives."""
     from babel.lists import format_list
 
     return format_list(items, "or" if alternatives else "standard", _locale(language))
@@ -356,5 +378,5 @@ def _parsed(language: str) -> Locale:
 
 
 def _locale(language: str) -> Locale:
-    ours = negotiate_language(language)
-    return _parsed("_".join(_INTERNATIONAL) if ours == SOURCE_LANGUAGE else ours)
+    supported = negotiate_language(language)
+    return _parsed(_INTERNATIONAL if supported == SOURCE_LANGUAGE else supported)

@@ -1,6 +1,6 @@
-"""What people wrote in several languages. It is written for each reader in their own.
+"""User-written text with translations, which the formatter selects for each recipient.
 
-So a view names the question of a poll as it names any text, and does not ask who will read it.
+A view can therefore use a poll's question like any other string, without knowing who will read it.
 """
 
 from __future__ import annotations
@@ -10,15 +10,15 @@ from typing import Any, Self
 
 
 class Translated(str):
-    """What somebody wrote, and what others wrote for readers of other languages. As a string it is the first text:
-    that one counts."""
+    """User-written text with its translations. The string value is the original, which is authoritative."""
 
-    __slots__ = ("others",)
+    __slots__ = ("translations",)
 
     others: Mapping[str, str]
-    """By the code of the language."""
+    """The translations by language code."""
 
     def __new__(cls, first: str, others: Mapping[str, str]) -> Self:
+        """Create a string from the original text and its translations."""
         text = super().__new__(cls, first)
         text.others = others
         return text
@@ -28,7 +28,7 @@ class Translated(str):
 
 
 def in_language(text: str, *languages: str) -> str:
-    """The text for somebody who reads these languages, the first one best. The first text, if nobody translated it."""
+    """Return a text in the first of `languages` that it has a translation for, or else the original."""
     if not isinstance(text, Translated):
         return text
     codes = map(code_of, languages)
@@ -36,22 +36,22 @@ def in_language(text: str, *languages: str) -> str:
 
 
 def code_of(locale: str) -> str:
-    """The language of a browser or a platform: "de" for "de-AT"."""
+    """Return the language part of a browser's or platform's locale: "de" for "de-AT"."""
     return locale.replace("_", "-").partition("-")[0].lower()
 
 
 def in_all_languages(text: str) -> tuple[str, ...]:
-    """The text in each of its languages, the first one first."""
+    """List the original of a text, followed by its translations."""
     return (str(text), *text.others.values()) if isinstance(text, Translated) else (text,)
 
 
 def combine_translations(make: Callable[[Sequence[str]], str], texts: Sequence[str]) -> str:
-    """One text made of several, in each language that one of them has."""
+    """Combine several texts into one, separately for each language that any of them is translated into."""
     languages = {language for text in texts if isinstance(text, Translated) for language in text.others}
-    first = make([str(text) for text in texts])
+    original = make([str(text) for text in texts])
     if not languages:
-        return first
+        return original
     return Translated(
-        first,
+        original,
         {language: make([in_language(text, language) for text in texts]) for language in sorted(languages)},
     )

@@ -1,0 +1,1 @@
+"""Background work: the scheduler (APScheduler), the job runner, the outbox dispatcher and member sync."""

@@ -1,8 +1,9 @@
 """The outbox dispatcher: sends queued messages and edits after their commit, and retries until they arrive.
 
-During a platform outage all of its messages wait, and none is given up. If the outcome of an attempt is unknown, the
-dispatcher searches the channel for the message's nonce. Where it cannot search, the message kind's `UncertainDeliveryPolicy`
-decides between repeating the message with a note and giving it up.
+During a platform outage all of its messages wait, and none is given up. If the outcome of an attempt is
+unknown, the dispatcher searches the channel for the message's nonce. Where it cannot search, the message
+type's `UncertainDeliveryPolicy` decides between repeating the message with a note and keeping it as a dead
+letter.
 """
 
 from __future__ import annotations
@@ -65,7 +66,7 @@ _REPEAT_NOTE = Footnote(Text("This may be a repeat: we do not know whether it ar
 
 
 class OutboxDispatcher(Generic[T]):
-    """Sends the outbox through the gateways, by priority, keeping the order within each channel."""
+    """The sender of outbox messages, which works by priority and keeps the order within each channel."""
 
     def __init__(
         self,
@@ -139,9 +140,9 @@ class OutboxDispatcher(Generic[T]):
             limits = self._count_free_slots(platform, now)
             messages, current = await self._jobs.claim_messages(now, limits, platform, busy)
             self._outages = {
-                place: outage
-                for place, outage in self._outages.items()
-                if not place.startswith(f"{platform}:")
+                prefix: outage
+                for prefix, outage in self._outages.items()
+                if not prefix.startswith(f"{platform}:")
             } | {outage.place: outage for outage in current}
             if to_probe := [outage for outage in current if outage.until <= now]:
                 return await self._try_to_end_outages(platform, to_probe, now)
@@ -165,14 +166,14 @@ class OutboxDispatcher(Generic[T]):
         """End outages where the platform answers and accepts a first batch. Return how many messages were claimed."""
         for outage in to_probe:
             await self._probe(self._gateways[platform], outage)
-        answered = [outage for outage in to_probe if self._outages[outage.place] is outage]
-        if not answered:
+        responding = [outage for outage in to_probe if self._outages[outage.place] is outage]
+        if not responding:
             return 0
-        claimed_at, places = self._clock.now(), frozenset(outage.place for outage in answered)
+        claimed_at, prefixes = self._clock.now(), frozenset(outage.place for outage in responding)
         limits, busy = self._count_free_slots(platform, now), tuple(self._in_flight[platform])
-        messages, _ = await self._jobs.claim_messages(now, limits, platform, busy, places)
+        messages, _ = await self._jobs.claim_messages(now, limits, platform, busy, prefixes)
         await self._send_batch(platform, messages, claimed_at)
-        for outage in answered:
+        for outage in responding:
             if self._outages[outage.place] is outage:  # A failure would have replaced it.
                 log.warning("%s takes messages again", outage.place, extra={"action": "platform_back"})
                 await self._jobs.end_outage(outage)
@@ -278,14 +279,14 @@ class OutboxDispatcher(Generic[T]):
                 await self._jobs.drop_message(message, started_at)
                 return None
             async with asyncio.timeout(self._timeout_seconds):
-                posted = await self._post_or_edit(message, content)
+                message_ref = await self._post_or_edit(message, content)
             was_sent = True
-            if posted is None:
+            if message_ref is None:
                 await self._jobs.give_up_message(message, DeliveryFailure.DOUBTFUL, started_at)
                 return None
             now = self._clock.now()
             next_edit_at = now + self._card_edit_interval if message.card else now
-            await self._jobs.mark_sent(message, posted, content, now, next_edit_at)
+            await self._jobs.mark_sent(message, message_ref, content, now, next_edit_at)
             if message.posted is None:
                 log.info(
                     "message sent: kind=%s id=%d platform=%s",
@@ -302,54 +303,54 @@ class OutboxDispatcher(Generic[T]):
             return await self._handle_failure(message, timeout, started_at)
         except Exception:
             log.exception("cannot send %s", message.kind, extra={"action": "message_error"})
-            fate = DeliveryOutcome.UNKNOWN if was_sent else DeliveryOutcome.NOT_SENT
-            bug = GatewayError("a fault on our side; see the log", fate=fate)
+            outcome = DeliveryOutcome.UNKNOWN if was_sent else DeliveryOutcome.NOT_SENT
+            bug = GatewayError("a fault on our side; see the log", fate=outcome)
             return await self._handle_failure(message, bug, started_at)
 
     async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> MessageRef | None:
         """Return where the message is, or None if it may have arrived and must not be repeated."""
         gateway = self._get_gateway(message)
-        is_card, is_doubted = message.card and message.kind != MISSED, message.doubted_at is not None
-        view = replace(content, nonce=message.nonce, card=is_card, doubted=is_doubted)
+        is_card, is_uncertain = message.card and message.kind != MISSED, message.doubted_at is not None
+        outgoing = replace(content, nonce=message.nonce, card=is_card, doubted=is_uncertain)
         if message.posted is not None:
-            return await gateway.edit(message.posted, view)
+            return await gateway.edit(message.posted, outgoing)
         channel = ChannelRef.parse(message.address)
-        channel = replace(channel, thread=view.thread or channel.thread)
+        channel = replace(channel, thread=outgoing.thread or channel.thread)
         if message.doubted_at is not None:
             try:
                 found = await gateway.find(channel, message.nonce, message.doubted_at)
             except SearchUnsupportedError:
-                kind = self._registry.messages.get(message.kind)
-                if kind is not None and kind.unknown is UncertainDeliveryPolicy.PARK:
+                message_type = self._registry.messages.get(message.kind)
+                if message_type is not None and message_type.unknown is UncertainDeliveryPolicy.PARK:
                     return None
-                view = replace(view, blocks=(*view.blocks, _REPEAT_NOTE))
+                outgoing = replace(outgoing, blocks=(*outgoing.blocks, _REPEAT_NOTE))
             except Incomplete as incomplete:
-                return await gateway.edit(incomplete.message, view)
+                return await gateway.edit(incomplete.message, outgoing)
             else:
                 if found is not None:
                     # A card that was found still shows what was true when it arrived.
-                    return await gateway.edit(found, view) if message.card else found
-        return await gateway.post(channel, view)
+                    return await gateway.edit(found, outgoing) if message.card else found
+        return await gateway.post(channel, outgoing)
 
     async def _handle_failure(
         self, message: OutboxMessage, error: GatewayError, started_at: datetime
     ) -> datetime | None:
         """Schedule a retry or give the message up. Return when its channel is free again if it is rate limited."""
-        now, place = self._clock.now(), self._get_place(message)
-        doubted_at = message.doubted_at or (started_at if error.fate is DeliveryOutcome.UNKNOWN else None)
-        is_known_outage = place in self._outages
+        now, prefix = self._clock.now(), self._get_place(message)
+        uncertain_at = message.doubted_at or (started_at if error.fate is DeliveryOutcome.UNKNOWN else None)
+        is_known_outage = prefix in self._outages
         if error.away and (is_known_outage or message.tries == 1):
-            until = (await self._record_outage(place, str(error), started_at)).until
+            until = (await self._record_outage(prefix, str(error), started_at)).until
             if is_known_outage:
-                await self._jobs.postpone_message(message, until, doubted_at, counted=False)
+                await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
             else:  # If it fails again after others have arrived, the platform is not the cause.
-                await self._jobs.postpone_message(message, until + SUSPECT_DELAY, doubted_at, counted=True)
+                await self._jobs.postpone_message(message, until + SUSPECT_DELAY, uncertain_at, counted=True)
             return None
         level = logging.ERROR if error.hindrance is DeliveryFailure.UNFIT else logging.WARNING
         log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
         if error.retry_after is not None and not error.permanent and error.fate is DeliveryOutcome.NOT_SENT:
             until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
-            await self._jobs.postpone_message(message, until, doubted_at, counted=False)
+            await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
             return None if error.alone else until
         max_attempts = len(BLOCKED_RETRY_DELAYS) + BLOCKED_RETRY_PERIOD // BLOCKED_RETRY_DELAYS[-1]
         is_private = ChannelRef.parse(message.address).is_private
@@ -358,8 +359,14 @@ class OutboxDispatcher(Generic[T]):
             self._blocked[message.address] = until, error.hindrance
             await self._jobs.hold_message(message, until, error.hindrance, counted=True)
             return None
-        kind = self._registry.messages.get(message.kind)
-        if error.permanent and message.posted and kind and kind.moves and error.hindrance in _EDIT_FAILURES:
+        message_type = self._registry.messages.get(message.kind)
+        if (
+            error.permanent
+            and message.posted
+            and message_type
+            and message_type.moves
+            and error.hindrance in _EDIT_FAILURES
+        ):
             await self._jobs.repost_card(message, now)
             return None
         if error.permanent or message.tries >= MAX_ATTEMPTS:
@@ -367,5 +374,5 @@ class OutboxDispatcher(Generic[T]):
             return None
         delay_seconds = max(min(2.0**message.tries, MAX_RETRY_SECONDS), error.retry_after or 0.0)
         until = now + timedelta(seconds=delay_seconds)
-        await self._jobs.postpone_message(message, until, doubted_at, counted=True)
+        await self._jobs.postpone_message(message, until, uncertain_at, counted=True)
         return None

@@ -1,4 +1,4 @@
-"""The job runner: it calls the `Job` function of a timer that is due."""
+"""The job runner, which calls the `Job` function of a scheduled job that is due."""
 
 from __future__ import annotations
 
@@ -17,24 +17,24 @@ from bot.ports import T, Timer
 log = logging.getLogger(__name__)
 
 _CLOCK = ChannelRef("clock", "", "@clock")
-"""The channel that timers come from. No group uses it."""
+"""The channel that the requests of jobs come from. No group uses it."""
 
 
 async def run_timer(engine: Engine[T], timer: Timer) -> None:
-    """Run a timer's job, and delete the timer in the same transaction.
+    """Run a scheduled job, and delete it in the same transaction.
 
     Any exception is passed on to the scheduler, which retries later.
     """
     job = engine.registry.jobs[timer.kind]
-    late = await engine.store.write(
+    delay = await engine.store.write(
         lambda tx: _run_once(engine, tx, job, timer), lane=timer.subject, long=job.long_running
     )
-    if late is not None:
+    if delay is not None:
         log.info(
             "timer ran: kind=%s id=%d late=%.0fs",
             timer.kind,
             timer.id,
-            late.total_seconds(),
+            delay.total_seconds(),
             extra={"action": "timer_ran"},
         )
 

@@ -1,16 +1,16 @@
 """The APScheduler jobs that send reminders and digests, close polls and empty the outbox.
 
     job id                       trigger                        work
-    run_due_timers               every 30 seconds, or when due  runs the timers listed below
+    run_due_jobs                 every 30 seconds, or when due  runs the scheduled jobs listed below
     dispatch_outbox:<platform>   every 30 seconds, or when due  sends that platform's queued messages
     recover_leases               every 30 seconds               takes over from an instance that died
     purge_expired                hourly, at minute 17 UTC       deletes data past its retention period
 
-A timer is a database row, committed with the command that set it, so a crash or a second instance loses nothing.
-APScheduler therefore keeps its memory job store and only decides when to look. The kind of a timer names the `Job`
+A scheduled job is a database row, committed with the command that created it, so a crash or a second instance loses
+nothing. APScheduler therefore keeps its memory job store and only decides when to look. A row's kind names the `Job`
 that it runs:
 
-    reminder strike                     a reminder that somebody set
+    reminder strike                     a reminder that a user set
     digest send                         a coordinators' digest, or the weekly digest for a mailing list
     poll start, poll expire             a poll opens or closes
     poll tell, meeting remind           a poll or a meeting comes close enough to plan its reminders
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-RUN_DUE_TIMERS: Final = "run_due_timers"
+RUN_DUE_TIMERS: Final = "run_due_jobs"
 DISPATCH_OUTBOX: Final = "dispatch_outbox:{platform}"
 RECOVER_LEASES: Final = "recover_leases"
 PURGE_EXPIRED: Final = "purge_expired"
@@ -105,16 +105,16 @@ class Scheduler(Generic[T]):
     # Jobs
 
     async def run_due_timers(self) -> int:
-        """Run the due timers, by priority and then by due time, and return how many there were."""
+        """Run the scheduled jobs that are due, by priority and then by due time, and return how many there were."""
         count = 0
         async with self._locks[RUN_DUE_TIMERS]:
             while not self._stopping.is_set() and self._is_clock_reliable():
-                timers = await self._jobs.claim_timers(self._clock.now(), TIMER_BATCH_SIZES)
-                if not timers:
+                due_jobs = await self._jobs.claim_timers(self._clock.now(), TIMER_BATCH_SIZES)
+                if not due_jobs:
                     break
-                # The store keeps this order, and lets the timers share a commit.
-                await asyncio.gather(*map(self._run_timer, timers))
-                count += len(timers)
+                # The store keeps this order, and lets the jobs share a commit.
+                await asyncio.gather(*map(self._run_timer, due_jobs))
+                count += len(due_jobs)
         return count
 
     async def dispatch_outbox(self, platform: str) -> None:
@@ -136,29 +136,29 @@ class Scheduler(Generic[T]):
         except Exception:
             log.exception("timer %s failed", timer.kind, extra={"action": "timer_failed"})
             now = self._clock.now()
-            # Waiting for as long as the timer is overdue doubles the delay with each attempt.
+            # Waiting for as long as the job is overdue doubles the delay with each attempt.
             delay = min(max(now - timer.due_at, MIN_RETRY_DELAY), MAX_RETRY_DELAY)
             await self._jobs.postpone_timer(timer.id, now + delay)
 
     def _is_clock_reliable(self) -> bool:
-        leap = self._clock.leap
-        if leap and not self._has_clock_leapt:
-            log.error("the system's clock leapt by %s: no timer runs", leap, extra={"action": "clock_leapt"})
-        self._has_clock_leapt = bool(leap)
-        return not leap
+        skew = self._clock.leap
+        if skew and not self._has_clock_leapt:
+            log.error("the system's clock leapt by %s: no timer runs", skew, extra={"action": "clock_leapt"})
+        self._has_clock_leapt = bool(skew)
+        return not skew
 
     # Running jobs directly
 
     async def run_pending(self) -> None:
-        """Run timers and send messages until nothing is due any more."""
+        """Run scheduled jobs and send messages until nothing is due any more."""
         await self.run_due_timers()
         while True:
             await asyncio.gather(*map(self.dispatch_outbox, sorted(self._dispatcher.platforms)))
-            if not await self.run_due_timers():  # Sending can set timers, and those can queue messages.
+            if not await self.run_due_timers():  # Sending can schedule jobs, which can queue messages.
                 return
 
     async def find_next_due(self) -> datetime | None:
-        """Return when the next timer or message is due, or None if there is none."""
+        """Return when the next scheduled job or message is due, or None if there is none."""
         return min((await self._find_due_times()).values(), default=None)
 
     async def _find_due_times(self) -> dict[str, datetime]:
@@ -184,7 +184,7 @@ class Scheduler(Generic[T]):
         self.wake()
 
     def wake(self) -> None:
-        """Move jobs forward to when they are next due. Call this after committing a timer or message."""
+        """Move APScheduler's jobs forward to when they have work. Call this after committing a job or message."""
         self._is_schedule_stale = True
         if self.apscheduler is None or self._stopping.is_set():
             return

@@ -1,0 +1,1 @@
+"""Immutable values: requests and replies, members, charters and the audit chain."""

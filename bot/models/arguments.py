@@ -9,30 +9,49 @@ from typing import Final
 SEPARATORS: Final = ",，、،|;；؛"
 """Characters that separate the items of a list, in all supported scripts."""
 PART: Final = r"(?:\.[0-9]{1,4}){1,4}"
-"""The item suffix of a short id: `.35.2` in `P-7.35.2`."""
+"""The pattern of the item suffix in a short id: `.35.2` in `P-7.35.2`."""
 _NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={SEPARATORS}\\]+""")
 _QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
 LATIN_LETTERS: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
-"""What a Russian keyboard produces for the letters of short ids."""
+"""The Latin letter for each letter that a Russian keyboard produces in a short id."""
 CYRILLIC_ID: Final = re.compile(rf"[{''.join(LATIN_LETTERS)}]-[0-9]{{1,9}}(?:{PART})?")
 
 
 def quote(value: str) -> str:
-    """Format a value as one token, in quotes only if it needs them."""
+    """Format a value as one token, in quotes only if it needs them.
+
+    Args:
+        value: Any text, including an empty one.
+
+    Returns:
+        Text that the tokenizer reads back as exactly this value.
+    """
     if _NEEDS_NO_QUOTES.fullmatch(value) and not CYRILLIC_ID.fullmatch(value):
         return value
     return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
 def format_line(path: str, arguments: Mapping[str, str]) -> str:
-    """Format the line that is parsed as exactly this command with these arguments."""
+    """Format the line that is parsed as exactly this command with these arguments.
+
+    Args:
+        path: The command's path, such as "poll open".
+        arguments: Unquoted values by parameter name.
+
+    Returns:
+        A line such as `/poll open question:"Tea?"`.
+    """
     return " ".join((f"/{path}", *(f"{name}:{quote(value)}" for name, value in arguments.items())))
 
 
 def split_list(value: str) -> tuple[str, ...]:
     """Split a list at the first of these separators that occurs in it: bar, line break, comma, semicolon.
 
-    Items that are all in quotes are not split further. Empty items are dropped.
+    Args:
+        value: The list as text. If all items are in quotes, they are not split further.
+
+    Returns:
+        The items, stripped, without empty ones.
     """
     quoted_items = _QUOTED_ITEM.findall(value)
     if quoted_items and not _QUOTED_ITEM.sub("", value).strip(f" \n{SEPARATORS}"):
@@ -44,5 +63,12 @@ def split_list(value: str) -> tuple[str, ...]:
 
 
 def join_list(values: Iterable[str]) -> str:
-    """Format a list for `split_list`."""
+    """Format a list for `split_list`.
+
+    Args:
+        values: The items. They must not contain a bar.
+
+    Returns:
+        The items, separated by bars.
+    """
     return " | ".join(values)

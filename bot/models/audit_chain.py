@@ -1,12 +1,13 @@
-"""The form of the record: entries in a chain of hashes, which nobody can change unseen.
+"""The hash chain that makes the audit log tamper-evident.
 
-The body of an entry is canonical JSON: only strings, integers, lists and objects, keys sorted, no blanks (RFC 8785).
-Its digest is the SHA-256 of that. The hash of an entry is the SHA-256 of the hash before it and its own digest, both
-written in hexadecimal. So each link can be computed from digests alone: the public gets the body of some entries, and
-only the digest of the others. A random salt in each body keeps these from being guessed.
+The body of an entry is canonical JSON (RFC 8785): only strings, integers, lists and objects, with sorted
+keys and no
+whitespace. Its digest is the SHA-256 of the body. The hash of an entry is the SHA-256 of the previous hash followed
+by its own digest, both in hexadecimal. The chain can therefore be verified from digests alone: the public gets the
+body of some entries and only the digest of the others. A random salt in each body stops those from being guessed.
 
-Of what is personal an entry has only a hash with another salt. Value and salt are kept beside it. Both can be erased,
-and the chain stays valid.
+For a personal value, an entry contains only a hash with a separate salt. The value and its salt are stored outside
+the chain, so both can be erased without breaking it.
 """
 
 from __future__ import annotations
@@ -29,43 +30,95 @@ _encode = json.JSONEncoder(
 
 
 def canonical(value: AuditValue) -> str:
-    """Canonical JSON, as RFC 8785 has it for our values."""
+    """Serialise a value as canonical JSON (RFC 8785).
+
+    Args:
+        value: Nested strings, integers, lists and mappings.
+
+    Returns:
+        JSON with sorted keys and no whitespace.
+    """
     return _encode(value)
 
 
 def format_actor(number: int | None) -> str:
-    """Who did it, as entries say it: a participant, or time itself (None)."""
+    """Format the actor of an audit entry.
+
+    Args:
+        number: The participant number, or None for the scheduler.
+
+    Returns:
+        Text such as "participant 7", or "time" for the scheduler.
+    """
     return "time" if number is None else f"participant {number}"
 
 
 def salted(content: Mapping[str, AuditValue]) -> str:
-    """The body of a new entry."""
+    """Build the body of a new entry by adding a random salt.
+
+    Args:
+        content: The entry's fields.
+
+    Returns:
+        Canonical JSON.
+    """
     return canonical({**content, "salt": generate_key()})
 
 
 def hash_entry(body: str) -> str:
-    """SHA-256 of an entry's canonical form, in hexadecimal."""
+    """Compute the digest of an entry.
+
+    Args:
+        body: The entry as canonical JSON.
+
+    Returns:
+        Its SHA-256, in hexadecimal.
+    """
     return sha256(body.encode()).hexdigest()
 
 
 def link(before: str, digest: str) -> str:
-    """The hash of an entry, from the hash before it and its own digest."""
+    """Compute the hash that links an entry to its predecessor.
+
+    Args:
+        previous_hash: The hash of the previous entry, or `GENESIS_HASH`.
+        digest: The entry's own digest.
+
+    Returns:
+        The SHA-256 of both, in hexadecimal.
+    """
     return sha256(f"{before}{digest}".encode()).hexdigest()
 
 
 def format_timestamp(at: datetime) -> str:
-    """A moment as entries carry it: UTC to the microsecond."""
+    """Format a time for an audit entry.
+
+    Args:
+        value: A timezone-aware time.
+
+    Returns:
+        ISO 8601 in UTC, with microseconds and a final "Z".
+    """
     return at.astimezone(UTC).isoformat(timespec="microseconds")[:26] + "Z"
 
 
 def salted_hash(salt: str, field: str, value: str) -> str:
-    """What an entry holds in place of a personal value: a hash of it with a salt."""
+    """Compute the hash that an entry contains in place of a personal value.
+
+    Args:
+        salt: The random salt that is stored with the value.
+        field: The name of the value in the entry.
+        value: The personal value.
+
+    Returns:
+        A SHA-256, in hexadecimal.
+    """
     return sha256(canonical([salt, field, value]).encode()).hexdigest()
 
 
 @frozen
 class ValidChain:
-    """The entries lead to the hashes that stand beside them. `head` is the hash of the last."""
+    """The result for an intact chain: the number of entries, and the hash of the last one."""
 
     count: int
     head: str
@@ -73,20 +126,25 @@ class ValidChain:
 
 @frozen
 class BrokenChain:
-    """Entry number `seq` is the first that does not fit, or is missing."""
+    """The result for a broken chain: the number of the first entry that was changed or is missing."""
 
     seq: int
 
 
 def verify(entries: Iterable[tuple[str, str]], after: ValidChain | None = None) -> ValidChain | BrokenChain:
-    """Checks a chain, oldest first: (canonical body, hash) of each entry.
+    """Check that each entry leads to its stored hash.
 
-    `after`: these entries follow others that are intact.
+    Args:
+        entries: The canonical body and the stored hash of each entry, oldest first.
+        after: The result for the preceding entries. None if these begin the chain.
+
+    Returns:
+        The length and head of the chain, or the position at which it is broken.
     """
-    before, count = (after.head, after.count) if after else (GENESIS_HASH, 0)
-    for body, written in entries:
+    previous_hash, count = (after.head, after.count) if after else (GENESIS_HASH, 0)
+    for body, stored_hash in entries:
         count += 1
-        before = link(before, hash_entry(body))
-        if before != written:
+        previous_hash = link(previous_hash, hash_entry(body))
+        if previous_hash != stored_hash:
             return BrokenChain(count)
-    return ValidChain(count, before)
+    return ValidChain(count, previous_hash)

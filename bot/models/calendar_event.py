@@ -1,4 +1,4 @@
-"""Something with a date, as calendars know it. Feeds, e-mails and the events of a server are made of it."""
+"""Calendar events, from which feeds, email invitations and a server's scheduled events are rendered."""
 
 from __future__ import annotations
 
@@ -10,22 +10,24 @@ from bot.i18n import LazyText
 
 @frozen(kw_only=True)
 class CalendarEvent:
-    """Something with a date. `uid` never changes and is unique in the world (a record's key will do);
-    `sequence` grows whenever anything about it changed; `ends` is None for a moment such as a deadline."""
+    """A meeting, turn or deadline in a calendar (RFC 5545, section 3.6.1). All times are timezone-aware."""
 
     uid: str
+    """A permanent, globally unique id, such as an entity's key."""
     sequence: int
+    """The revision number, which increases with every change."""
     title: LazyText
     starts: datetime
     changed: datetime
     began: datetime
-    """When the thing itself began: the public reads only what did since its group is public."""
+    """When the underlying entity was created. The public sees only those created since the group became public."""
     ends: datetime | None = None
+    """None for a point in time, such as a deadline."""
     about: LazyText | None = None
     cancelled: bool = False
     people: tuple[str, ...] = ()
-    """The names of the people concerned. Empty: everybody."""
+    """The names of the people concerned. Empty means everyone."""
     place: str = ""
-    """Where people meet: a room, or the link to a call. Only members read it."""
+    """A room, or the link to a call. Only members see it."""
     busy: bool = False
-    """Whether people have no time for anything else."""
+    """Whether the event blocks time in the attendees' calendars."""

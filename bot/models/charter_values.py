@@ -1,4 +1,4 @@
-"""The single values of a charter: how each is read, from a file or as it was typed, and written again."""
+"""The value types of charter settings, and their conversion from and to text."""
 
 from __future__ import annotations
 
@@ -14,61 +14,64 @@ from bot.i18n import LazyText, Plural
 
 
 class NonResponsePolicy(StrEnum):
-    """What it means when somebody on the roll says nothing."""
+    """How a member on the voter roll who does not respond is counted."""
 
     NOTHING = "nothing"
-    """It decides nothing, either way."""
+    """Not responding has no effect on the result."""
     ASSENT = "assent"
     NO_OBJECTION = "no objection"
-    """It is no objection, and no support either: somebody has to agree."""
+    """It is neither an objection nor support, so at least one member must agree."""
     AGAINST = "against"
     """It counts as not in favour."""
     ASKED = "asked"
-    """The facilitator asks everybody."""
+    """The facilitator asks every member."""
     LAST = "last"
-    """What somebody left unranked counts as ranked last."""
+    """Options that a voter left unranked count as ranked last."""
 
 
 class AbstentionPolicy(StrEnum):
-    """What it means when somebody abstains, passes or stands aside."""
+    """How a member who abstains, passes or stands aside is counted."""
 
     NONE = "none"
-    """Nobody can: there is no such answer."""
+    """Abstaining is not offered."""
     NOTHING = "nothing"
-    """It is out of the count, and taking part all the same."""
+    """It counts as participation, but not towards the result."""
     AGAINST = "against"
     """It counts as not in favour."""
     NO_OBJECTION = "no objection"
     DEFAULT = "default"
-    """One abstains by ranking the default option equal."""
+    """Voters abstain by ranking an option equal to the default option."""
 
 
 @frozen
 class AppealStage:
-    """One step of a challenge: who decides, `within` which time, and how many people an appeal to them
-    needs."""
+    """One stage of the appeal process."""
 
     body: str
+    """The person or body that decides, such as "the liaison"."""
     within: timedelta | None = None
+    """The time allowed at this stage, or None if the charter sets no limit."""
     support: int = 1
+    """The number of people who must support an appeal to this body."""
 
     def __str__(self) -> str:
-        """What `read_step` reads: "the liaison with 3 people within 14 days"."""
+        """Return the text that `parse_appeal_stage` accepts: "the liaison with 3 people within 14 days"."""
         support = f" with {self.support} people" if self.support > 1 else ""
         return f"{self.body}{support}" + (f" within {written(self.within)}" if self.within else "")
 
 
 @frozen
 class QuorumRule:
-    """How many must vote for a decision: this `share` of the group, or `few` people once the poll has been open for
-    `after`. Without `few` that is the usual number for the group's size. Without `after`, fewer never do."""
+    """The quorum for a decision: a `share` of the group, which may drop to a smaller number after some time."""
 
     share: Fraction
     after: timedelta | None = None
+    """How long a poll must be open before the reduced quorum applies. None means that it never does."""
     few: int = 0
+    """The number of voters that is then enough. 0 means the default for the group's size."""
 
     def __str__(self) -> str:
-        """What `read_turnout` reads: "1/2, or 3 after 3 days"."""
+        """Return the text that `parse_quorum_rule` accepts: "1/2, or 3 after 3 days"."""
         if self.after is None:
             return str(self.share)
         return f"{self.share}, or {self.few or _USUAL} after {written(self.after)}"
@@ -76,11 +79,18 @@ class QuorumRule:
 
 _USUAL: Final = "the usual number"
 MIN_VOTERS: Final = 3
-"""No rules let fewer people than these decide for a group."""
+"""The smallest number of voters that any charter lets decide for a group."""
 
 
 def format_duration(length: timedelta) -> LazyText:
-    """A length of time in words: "14 days"."""
+    """Format a duration for a message, such as "14 days".
+
+    Args:
+        duration: The duration. Fractions of an hour are dropped.
+
+    Returns:
+        Translatable text in days if the duration is a whole number of days, and otherwise in hours.
+    """
     hours = int(length.total_seconds()) // 3600
     if hours % 24:
         return Plural("{n} hour", "{n} hours", n=hours)
@@ -88,7 +98,14 @@ def format_duration(length: timedelta) -> LazyText:
 
 
 def written(value: Any) -> str | int | list[str]:
-    """The value of a term as its reader takes it: "14 days", "2/3", "yes"."""
+    """Convert the value of a charter setting to the form that its parser accepts.
+
+    Args:
+        value: The value of a `PollPolicy` field.
+
+    Returns:
+        An integer, a list of strings, or text such as "14 days", "2/3" or "yes".
+    """
     match value:
         case bool():
             return "yes" if value else "no"
@@ -116,22 +133,22 @@ def _text(value: Any) -> str:
 
 
 def _one_of(*allowed: str) -> Callable[[Any], str]:
-    def reader(value: Any) -> str:
+    def parse_choice(value: Any) -> str:
         if value not in allowed:
             raise ValueError(f"is one of: {', '.join(allowed)}")
         return str(value)
 
-    return reader
+    return parse_choice
 
 
 def _duration(value: Any) -> timedelta:
     match = re.fullmatch(_DURATION, _text(value))
     if match is None:
         raise ValueError("is a number of hours, days or weeks, such as: 14 days")
-    length = timedelta(hours=int(match[1]) * _HOURS[match[2][0]])
-    if length > LONGEST:
+    duration = timedelta(hours=int(match[1]) * _HOURS[match[2][0]])
+    if duration > LONGEST:
         raise ValueError(f"is at most {LONGEST.days} days")
-    return length
+    return duration
 
 
 def _share(value: Any) -> Fraction:
@@ -154,7 +171,17 @@ _RATIO: Final = r"([0-9]{1,3}) ?: ?([1-9][0-9]{0,2})"
 
 
 def parse_ratio(typed: str) -> Fraction:
-    """ "3:1" as 3. Raises ValueError for less than 1:1."""
+    """Parse a majority ratio.
+
+    Args:
+        text: Two whole numbers with a colon, such as "3:1".
+
+    Returns:
+        Their quotient.
+
+    Raises:
+        ValueError: The text is not a ratio of at least 1:1.
+    """
     match = re.fullmatch(_RATIO, typed.strip())
     ratio = Fraction(int(match[1]), int(match[2])) if match else Fraction(0)
     if ratio < 1:
@@ -163,7 +190,14 @@ def parse_ratio(typed: str) -> Fraction:
 
 
 def ratio_written(ratio: Fraction) -> str:
-    """What `parse_ratio` reads."""
+    """Format a majority ratio for `parse_ratio`.
+
+    Args:
+        ratio: The quotient.
+
+    Returns:
+        Text such as "3:1".
+    """
     return f"{ratio.numerator}:{ratio.denominator}"
 
 
@@ -181,14 +215,24 @@ def _words(value: Any) -> tuple[str, ...]:
     items = value.split(",") if isinstance(value, str) else value
     if not isinstance(items, list) or not items:
         raise ValueError("is a list of words")
-    return tuple(_text(each) for each in items)
+    return tuple(_text(item) for item in items)
 
 
 _STEP: Final = r"(.+?)(?: with ([1-9][0-9]{0,2}) people)?(?: within (.+))?"
 
 
 def read_step(typed: str) -> AppealStage:
-    """ "the liaison with 3 people within 14 days". Raises ValueError."""
+    """Parse one stage of the appeal process.
+
+    Args:
+        text: Such as "the liaison with 3 people within 14 days". The last two parts are optional.
+
+    Returns:
+        The stage.
+
+    Raises:
+        ValueError: The text is empty, or its duration is invalid.
+    """
     match = re.fullmatch(_STEP, typed)
     if match is None:
         raise ValueError("is who rules, such as: the liaison with 3 people within 14 days")
@@ -203,7 +247,17 @@ _TURNOUT: Final = rf"(.+?)(?:, or ([1-9][0-9]{{0,4}}|{_USUAL}) after (.+))?"
 
 
 def read_turnout(typed: Any) -> QuorumRule:
-    """ "1/2", "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days". Raises ValueError."""
+    """Parse a quorum rule.
+
+    Args:
+        value: Text such as "1/2", "1/2, or 3 after 3 days" or "1/2, or the usual number after 3 days".
+
+    Returns:
+        The rule.
+
+    Raises:
+        ValueError: The value is not text, or its share or duration is invalid.
+    """
     match = re.fullmatch(_TURNOUT, _text(typed))
     if match is None:
         raise ValueError("is a share, and how many are enough later, such as: 1/2, or 3 after 3 days")
@@ -224,11 +278,11 @@ BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
     tuple[str, ...]: _words,
     tuple[AppealStage, ...]: _ladder,
 }
-"""How the value of a term is read by its type, from a preset's file or as somebody typed it. They raise ValueError."""
+"""The parser for each type of setting. It accepts a value from a preset file or a user, and raises ValueError."""
 BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
     "visibility": _one_of("open", "after", "secret"),
     "reasons": _one_of("optional", "required"),
     "openers": _one_of("member", "facilitator"),
     "ratio": _ratio,
 }
-"""The same for single terms."""
+"""The parsers for individual settings, which take precedence over `PARSERS_BY_TYPE`."""

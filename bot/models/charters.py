@@ -1,7 +1,7 @@
-"""Charters: what the rules of a group say about its polls and decisions, each with its source.
+"""Charters: a group's rules for polls and decisions, each with its source.
 
-A charter is a named preset and what a group changed in it. Its rules for counting are `Ruled`: strings and whole
-numbers by name, which only polls understand.
+A charter is a named preset plus the group's overrides. It passes its counting rules to polls as `RuleValues`, which
+only the polls feature interprets.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ OVERRIDE: Final = "override"
 
 
 class InvalidCharterError(ValueError):
-    """A charter cannot be read: the `file`, the `key` in it, and what is wrong."""
+    """A charter is invalid. The error names the `file`, the `key` in it and the `problem`."""
 
     def __init__(self, file: str, key: str, wrong: str) -> None:
         super().__init__(f"{file}: {key}: {wrong}")
@@ -44,72 +44,82 @@ class InvalidCharterError(ValueError):
 
 @frozen(kw_only=True)
 class PollPolicy:
-    """What a charter says about polls, or about polls of one kind. None or empty: it does not say."""
+    """A charter's settings for all polls, or for one kind of poll.
+
+    None or an empty value means that the setting is unspecified. The field names are the keys in charter files.
+    """
 
     # Voting
     methods: tuple[str, ...] = ()
-    """The first is the usual one; a binding poll takes one of them."""
+    """The voting methods that a binding poll may use. The first is the default."""
     binding: bool | None = None
     """Whether a poll decides. Otherwise it informs the facilitator, who declares the outcome."""
     usual: timedelta | None = None
-    """How long a poll is open, unless somebody says otherwise."""
+    """How long a poll is open by default."""
     minimum: timedelta | None = None
-    """How long it is open at least."""
+    """The shortest time for which a poll may be open."""
     fixed_close: bool | None = None
-    """Whether the close stays as it is after an objection in the last 24 hours. Otherwise it moves, once."""
+    """Whether the deadline stays fixed after an objection in the last 24 hours. Otherwise it is extended once."""
     silence: NonResponsePolicy | None = None
     abstention: AbstentionPolicy | None = None
     visibility: str = ""
-    """When it can be seen who voted what: "open" (at once), "after" the close, or "secret"."""
+    """When individual votes become visible: "open" (immediately), "after" the close, or "secret" (never)."""
     reasons: str = ""
     """Whether a vote needs a reason: "optional" or "required"."""
     openers: str = ""
-    """The least role that may ask: "member" or "facilitator"."""
+    """The lowest role that may open a poll: "member" or "facilitator"."""
 
     # Counting
     threshold: str = ""
     quorum: Fraction | None = None
     turnout: QuorumRule | None = None
-    """How many must vote for a decision. What fewer say is advice."""
+    """The quorum for a decision. A result with fewer voters is non-binding."""
     group_threshold: str = ""
     group_quorum: Fraction | None = None
     groups: int | None = None
     """How many stakeholder groups must vote, or all if there are fewer."""
     represented: int | None = None
-    """How many stakeholder groups need somebody who can vote."""
+    """How many stakeholder groups must have an eligible voter."""
     cap: int | None = None
-    """The most votes of one affiliation that count."""
+    """The affiliation cap: the maximum number of votes that count for one organisation."""
     counting: str = ""
-    """How rankings are counted."""
+    """The counting rule for ranked ballots."""
     ratio: str = ""
-    """How many times as many have to rank an answer above the default one as below it: "3:1"."""
+    """The majority by which an option must defeat the default option, such as "3:1"."""
     least: int | None = None
-    """The fewest in favour."""
+    """The minimum number of votes in favour."""
     most_against: Fraction | None = None
-    """The largest share of "no" among yes and no."""
+    """The maximum share of "no" among the yes and no votes."""
     most_opposed: int | None = None
-    """The largest number of "no"."""
+    """The maximum number of "no" votes."""
     most_abstaining: Fraction | None = None
-    """With a larger share of abstentions among all votes, the question is postponed."""
+    """The maximum share of abstentions among all votes. Above it, the question is postponed."""
     roll_quorum: str = ""
-    """A quorum of all seats, absent members included, written like a threshold: ">1/2"."""
+    """A quorum of the whole membership, including absent members, written like a threshold: ">1/2"."""
     houses: str = ""
-    """The ways in which the houses pass something. Each stakeholder group is a house."""
+    """The alternative thresholds by which the houses pass a motion. Each stakeholder group is a house."""
 
     # Outcome
     designations: tuple[str, ...] = ()
-    """The words in which a facilitator declares the outcome."""
+    """The consensus levels that a facilitator can declare."""
     asker_declares: bool | None = None
-    """Whether the facilitator who asked may declare it."""
+    """Whether a facilitator may declare the outcome of their own poll."""
     determination: timedelta | None = None
-    """When that is due after the close."""
+    """How soon after the close the outcome must be declared."""
     challenge: timedelta | None = None
     """How long an outcome can be challenged."""
     ladder: tuple[AppealStage, ...] = ()
-    """Who answers a challenge, and then who rules on each appeal."""
+    """The appeal stages: who responds to a challenge, and then who decides each appeal."""
 
     def ruled(self, method: str) -> Ruled:
-        """The rules of a poll by this method."""
+        """Convert the counting settings to the rules of a poll.
+
+        Args:
+            method: The poll's voting method, such as "vote".
+
+        Returns:
+            The method and the specified counting rules, by name.
+        """
         values = {name: getattr(self, name) for name in COUNTED}
         rules = {
             name: value if isinstance(value, int) else str(value) for name, value in values.items() if value
@@ -123,23 +133,30 @@ class PollPolicy:
         return MappingProxyType({"method": method, **rules})
 
     def given(self) -> Mapping[str, Any]:
-        """What it says, by name."""
-        values = {each.name: getattr(self, each.name) for each in fields(self)}
+        """Return the settings that are specified, by name."""
+        values = {setting.name: getattr(self, setting.name) for setting in fields(self)}
         return {name: value for name, value in values.items() if value not in (None, "", ())}
 
     def uncounted(self) -> PollPolicy:
-        """These without the rules of the count."""
+        """Return a copy in which the counting settings are unspecified."""
         return PollPolicy(**{name: value for name, value in self.given().items() if name not in COUNTED})
 
     def over(self, base: PollPolicy) -> PollPolicy:
-        """These where they say something, and `base` where they do not."""
+        """Fill in the unspecified settings from another policy.
+
+        Args:
+            base: The policy that supplies the defaults.
+
+        Returns:
+            The combined policy.
+        """
         return replace(base, **self.given())
 
 
 READERS: Final = {
     name: BY_NAME.get(name) or BY_TYPE[kind] for name, kind in get_type_hints(PollPolicy).items()
 }
-"""How the value of each term is read. They raise ValueError."""
+"""The parser for each charter setting, by name. Each raises ValueError for an invalid value."""
 COUNTED: Final = (
     "threshold",
     "quorum",
@@ -156,12 +173,12 @@ COUNTED: Final = (
     "roll_quorum",
     "houses",
 )
-"""The terms that are rules of the count."""
+"""The settings that affect how votes are counted."""
 
 
 @frozen
 class CharterNote:
-    """A rule in the words of its source, for people to keep."""
+    """A rule that members apply themselves, in the words of its source."""
 
     text: str
     source: str
@@ -169,31 +186,60 @@ class CharterNote:
 
 @frozen(kw_only=True)
 class Charter:
-    """The rules of a group: a preset, or one with overrides. `sources` names where each term comes from, by
-    its key: "minimum", or "policy.minimum" for polls of the kind "policy"."""
+    """The rules of a group: a preset, possibly with overrides."""
 
     preset: str
     title: str
     document: str
     terms: PollPolicy
+    """The settings for all polls."""
     kinds: Mapping[str, PollPolicy] = field(default_factory=dict)
+    """The settings that differ for each kind of poll."""
     notes: tuple[CharterNote, ...] = ()
     sources: Mapping[str, str] = field(default_factory=dict)
+    """The source of each setting, by key: "minimum", or "policy.minimum" for polls of the kind "policy"."""
 
     def of(self, kind: str) -> PollPolicy:
-        """The terms for polls of a kind. What the kind leaves open, the charter says. A kind with methods of its own
-        does not take the rules of the count from the charter. Raises KeyError."""
+        """Return the effective settings for a kind of poll.
+
+        A kind inherits its unspecified settings from the charter. If it has its own voting methods, it does
+        not inherit the counting settings.
+
+        Args:
+            kind: The name of the kind, or "" for ordinary polls.
+
+        Raises:
+            KeyError: The charter has no such kind.
+        """
         if not kind:
             return self.terms
-        own = self.kinds[kind]
-        return own.over(self.terms.uncounted() if own.methods else self.terms)
+        kind_policy = self.kinds[kind]
+        return kind_policy.over(self.terms.uncounted() if kind_policy.methods else self.terms)
 
     def source(self, name: str, kind: str = "") -> str:
-        """Where the term that holds for polls of this kind comes from; empty where nothing is said."""
+        """Return the source of the setting that applies to a kind of poll.
+
+        Args:
+            name: The name of the setting.
+            kind: The name of the kind, or "" for ordinary polls.
+
+        Returns:
+            The citation, or "" if the setting is unspecified.
+        """
         return self.sources.get(f"{kind}.{name}") or self.sources.get(name, "")
 
     def changed(self, kind: str, name: str, value: Any, source: str) -> Charter:
-        """The same with another value for one term."""
+        """Return a copy in which one setting has a new value.
+
+        Args:
+            kind: The kind of poll that it applies to, or "" for all polls.
+            name: The name of the setting.
+            value: The parsed value.
+            source: The citation for the new value.
+
+        Raises:
+            KeyError: The charter has no such kind.
+        """
         key = f"{kind}.{name}" if kind else name
         sources = {**self.sources, key: source}
         if not kind:
@@ -202,7 +248,7 @@ class Charter:
         return replace(self, kinds=kinds, sources=sources)
 
     def to_json(self) -> dict[str, Any]:
-        """Strings, whole numbers, lists and objects only; `from_json` is the exact inverse."""
+        """Convert the charter to JSON-compatible data. `from_json` is the exact inverse."""
         data: dict[str, Any] = {
             "preset": self.preset,
             "title": self.title,
@@ -211,7 +257,7 @@ class Charter:
         }
         if self.kinds:
             data["kinds"] = {
-                kind: self._with_sources(terms, f"{kind}.") for kind, terms in self.kinds.items()
+                kind: self._with_sources(policy, f"{kind}.") for kind, policy in self.kinds.items()
             }
         if self.notes:
             data["notes"] = [{"text": note.text, "from": note.source} for note in self.notes]
@@ -225,56 +271,76 @@ class Charter:
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Charter:
-        """Reads what `to_json` wrote. Raises InvalidCharterError."""
+        """Build a charter from the output of `to_json`.
+
+        Args:
+            data: The decoded JSON.
+
+        Raises:
+            InvalidCharterError: The data is not a valid charter.
+        """
         return read(data, str(data.get("preset", "")))
 
 
 def read(data: Mapping[str, Any], file: str) -> Charter:
-    """A charter from the data of a preset's file, or of `to_json`. Raises InvalidCharterError for what is missing, unknown or
-    unreadable, and for a value without its source."""
+    """Build a charter from the content of a preset file, or from the output of `Charter.to_json`.
+
+    Args:
+        data: The decoded TOML or JSON.
+        file: The name to use in error messages.
+
+    Returns:
+        The validated charter.
+
+    Raises:
+        InvalidCharterError: A setting is missing, unknown or invalid, or has no source.
+    """
     sources: dict[str, str] = {}
 
-    def words(key: str) -> str:
+    def get_text(key: str) -> str:
         value = data.get(key)
         if not isinstance(value, str) or not value.strip():
             raise InvalidCharterError(file, key, "is needed, as words")
         return value
 
-    def sourced(entry: Any, key: str, name: str = "is") -> Any:
-        """The value beside its source."""
+    def unwrap_value(entry: Any, key: str, name: str = "is") -> Any:
+        """Return the value of a `{is, from}` table, after checking that it has a source."""
         if not isinstance(entry, Mapping) or entry.keys() != {name, "from"}:
             raise InvalidCharterError(file, key, f'is written {{ {name} = …, from = "source and section" }}')
         if not isinstance(entry["from"], str) or not entry["from"].strip():
             raise InvalidCharterError(file, key, "needs its source")
         return entry[name]
 
-    def term(entry: Any, name: str, key: str) -> Any:
-        raw = sourced(entry, key)
+    def parse_setting(entry: Any, name: str, key: str) -> Any:
+        raw = unwrap_value(entry, key)
         try:
             value = READERS[name](raw)
-        except ValueError as wrong:
-            raise InvalidCharterError(file, key, str(wrong)) from None
+        except ValueError as error:
+            raise InvalidCharterError(file, key, str(error)) from None
         sources[key] = entry["from"]
         return value
 
-    def terms(table: Mapping[str, Any], before: str) -> PollPolicy:
+    def parse_policy(table: Mapping[str, Any], prefix: str) -> PollPolicy:
         if unknown := table.keys() - READERS.keys():
-            raise InvalidCharterError(file, before + min(unknown), "is not known")
-        return PollPolicy(**{name: term(entry, name, before + name) for name, entry in table.items()})
+            raise InvalidCharterError(file, prefix + min(unknown), "is not known")
+        return PollPolicy(
+            **{name: parse_setting(entry, name, prefix + name) for name, entry in table.items()}
+        )
 
     kinds = data.get("kinds", {})
-    if not isinstance(kinds, Mapping) or not all(isinstance(each, Mapping) for each in kinds.values()):
+    if not isinstance(kinds, Mapping) or not all(isinstance(table, Mapping) for table in kinds.values()):
         raise InvalidCharterError(file, "kinds", "is a table of tables")
     if wrong := [kind for kind in kinds if not re.fullmatch(_KIND, kind)]:
         raise InvalidCharterError(file, f"kinds.{wrong[0]}", "is a short word in small letters")
     charter = Charter(
-        preset=words("preset"),
-        title=words("title"),
-        document=words("document"),
-        terms=terms({name: value for name, value in data.items() if name not in _HEAD}, ""),
-        kinds={kind: terms(table, f"{kind}.") for kind, table in kinds.items()},
+        preset=get_text("preset"),
+        title=get_text("title"),
+        document=get_text("document"),
+        terms=parse_policy({name: value for name, value in data.items() if name not in _HEAD}, ""),
+        kinds={kind: parse_policy(table, f"{kind}.") for kind, table in kinds.items()},
         notes=tuple(
-            CharterNote(str(sourced(note, "notes", "text")), note["from"]) for note in data.get("notes", ())
+            CharterNote(str(unwrap_value(note, "notes", "text")), note["from"])
+            for note in data.get("notes", ())
         ),
         sources=sources,
     )
@@ -283,13 +349,13 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
 
 
 def _check(charter: Charter, file: str) -> None:
-    """Raises InvalidCharterError for a charter that contradicts itself."""
+    """Raise InvalidCharterError if a required setting is missing or the durations contradict each other."""
     for name in ("methods", "silence", "abstention"):
         if not getattr(charter.terms, name):
             raise InvalidCharterError(file, name, "is needed")
     for kind in ("", *charter.kinds):
-        terms, key = charter.of(kind), f"{kind}.usual" if kind else "usual"
-        if terms.minimum and terms.usual and terms.usual < terms.minimum:
+        policy, key = charter.of(kind), f"{kind}.usual" if kind else "usual"
+        if policy.minimum and policy.usual and policy.usual < policy.minimum:
             raise InvalidCharterError(file, key, "is shorter than the minimum")
 
 
@@ -299,5 +365,15 @@ _KIND: Final = r"[a-z][a-z0-9-]{0,29}"
 
 @lru_cache(maxsize=64)
 def load_charter(stored: str) -> Charter:
-    """The charter that is stored as this JSON."""
+    """Parse a stored charter. The result is cached.
+
+    Args:
+        stored: The output of `Charter.to_json`, encoded as JSON.
+
+    Returns:
+        The charter.
+
+    Raises:
+        InvalidCharterError: The JSON is not a valid charter.
+    """
     return Charter.from_json(json.loads(stored))

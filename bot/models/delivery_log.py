@@ -1,7 +1,10 @@
-"""The terms of the delivery log, and the rules for when a notification is sent.
+"""The states of the delivery log, and the rules for when a notification is sent.
 
-The rules are pure functions of a person's schedule and a deadline. Each takes `after`, the earliest acceptable time,
-and returns a time that is never before it. Calm may move a notification, but never past its deadline.
+The rules are pure functions of a person's schedule and a deadline. Each takes `after`, the earliest
+acceptable time,
+and returns a time that is never before it. A notification may be delayed to avoid disturbing someone, but
+never past
+its deadline. All times are timezone-aware.
 """
 
 from __future__ import annotations
@@ -16,11 +19,11 @@ from bot.models.notifications import DAY, NotificationFrequency, NotificationSch
 
 WEEK: Final = timedelta(days=7)
 REMINDER_WINDOW: Final = timedelta(days=6)
-"""The planner must see a need this long before its deadline. Reminders are never sent earlier."""
+"""The planner must see an inbox item this long before its deadline. Reminders are never sent earlier."""
 NEW_WINDOW: Final = timedelta(days=8)
-"""The planner must see a need this long after it is new, because some people get one message a week."""
+"""The planner must see a new inbox item for this long, because some people get one message a week."""
 MAX_PLANNED: Final = 200
-"""The most needs of one kind that a feature lists for the planner. The inbox shows far fewer."""
+"""The maximum number of items of one kind that a feature lists for the planner. The inbox shows far fewer."""
 TIME_TO_ACT: Final = timedelta(hours=2)
 """A regular message that leaves less time before the deadline is too late."""
 LATE_AFTER: Final = timedelta(minutes=10)
@@ -31,7 +34,7 @@ LAST_UPDATE_MARGIN: Final = timedelta(minutes=15)
 
 
 class NotificationKind(StrEnum):
-    """What a notification is for."""
+    """The purpose of a notification."""
 
     NEW = "new"
     REMINDER = "reminder"
@@ -45,7 +48,7 @@ class NotificationKind(StrEnum):
 
 
 class DeliveryState(StrEnum):
-    """Where a notification is on its way."""
+    """The delivery status of a notification."""
 
     HELD = "held"
     QUEUED = "queued"
@@ -55,7 +58,7 @@ class DeliveryState(StrEnum):
 
 
 class Reason(StrEnum):
-    """Why a notification is sent when it is, or not at all."""
+    """The reason why a notification is sent at a given time, or is not sent."""
 
     SCHEDULED = "scheduled"
     NEXT_MESSAGE = "next_message"
@@ -86,6 +89,14 @@ def get_reminder_time(rhythm: NotificationSchedule, after: datetime, deadline: d
 
     This is the first that is still ahead of: the last regular message before the day of the deadline; the last day
     before it that is not quiet; the next such day that leaves `TIME_TO_ACT`; the same on a quiet day; and `after`.
+
+    Args:
+        schedule: The person's schedule.
+        after: The earliest acceptable time.
+        deadline: When the item is due.
+
+    Returns:
+        The time, and the reason for the delivery log.
     """
     after = max(after, deadline - REMINDER_WINDOW)
     working_days = replace(rhythm, often=NotificationFrequency.DAILY)
@@ -104,7 +115,13 @@ def get_reminder_time(rhythm: NotificationSchedule, after: datetime, deadline: d
 
 
 def counts_as_reminder(rhythm: NotificationSchedule, sent_at: datetime, deadline: datetime) -> bool:
-    """Return whether a message was close enough to a deadline to be its reminder: at most one day early."""
+    """Return whether a message was close enough to a deadline to be its reminder: at most one day early.
+
+    Args:
+        schedule: The person's schedule.
+        sent_at: When the message was sent.
+        deadline: When the item is due.
+    """
     planned_at, _ = get_reminder_time(rhythm, deadline - REMINDER_WINDOW, deadline)
     return rhythm.day(sent_at) >= rhythm.day(planned_at) - DAY
 
@@ -112,7 +129,14 @@ def counts_as_reminder(rhythm: NotificationSchedule, sent_at: datetime, deadline
 def meet_deadline(
     rhythm: NotificationSchedule, after: datetime, deadline: datetime | None, preferred: SendTime
 ) -> SendTime:
-    """Return the preferred time, or the time for a reminder if that is earlier."""
+    """Return the preferred time, or the time for a reminder if that is earlier.
+
+    Args:
+        schedule: The person's schedule.
+        after: The earliest acceptable time.
+        deadline: When the item is due, or None if it has no deadline.
+        preferred: The time and reason that apply without a deadline.
+    """
     if deadline is None:
         return preferred
     return min(preferred, get_reminder_time(rhythm, after, deadline), key=lambda time: time[0])
@@ -124,7 +148,7 @@ def get_regular_time(
     """Return the time of the next regular message.
 
     Args:
-        rhythm: The person's schedule.
+        schedule: The person's schedule.
         after: Exclusive lower bound.
         rest_after: The time of their last message. That day and the next are skipped, unless the message would then
             be more than a week away. None skips nothing.
@@ -138,7 +162,15 @@ def get_regular_time(
 def get_urgent_time(
     rhythm: NotificationSchedule, after: datetime, last_message_at: datetime | None
 ) -> SendTime:
-    """Return the time for something that somebody is waiting for: at once, except at night and on a message's day."""
+    """Return the time for an item that someone else is waiting for.
+
+    It is sent immediately, except at night or if the person has already had a message that day.
+
+    Args:
+        schedule: The person's schedule.
+        after: The earliest acceptable time.
+        last_message_at: The time of their last message, or None if they have had none.
+    """
     if is_daytime(rhythm, after) and not _is_same_day(rhythm, last_message_at, after):
         return after, Reason.URGENT
     return replace(rhythm, often=NotificationFrequency.DAILY).next(after), Reason.URGENT
@@ -147,7 +179,15 @@ def get_urgent_time(
 def get_result_time(
     rhythm: NotificationSchedule, after: datetime, last_message_at: datetime | None
 ) -> SendTime:
-    """Return the time for a result by email: at once if today's regular message was not needed, or else the next."""
+    """Return the time for emailing a result.
+
+    It is sent immediately if today's regular message was not needed, and otherwise with the next one.
+
+    Args:
+        schedule: The person's schedule.
+        after: The earliest acceptable time.
+        last_message_at: The time of their last message, or None if they have had none.
+    """
     today = rhythm.get_last_by(rhythm.day(after))
     is_unused = _is_same_day(rhythm, today, after) and not _is_same_day(rhythm, last_message_at, after)
     if is_unused and today <= after and is_daytime(rhythm, after):
@@ -158,18 +198,34 @@ def get_result_time(
 def get_overdue_repeat_time(
     rhythm: NotificationSchedule, after: datetime, last_notified_at: datetime
 ) -> SendTime:
-    """Return the last regular message within a week of the previous notice, or the next one if that has passed."""
+    """Return the last regular message within a week of the previous notice, or the next one if that has passed.
+
+    Args:
+        schedule: The person's schedule.
+        after: The earliest acceptable time.
+        last_notified_at: When they were last told that the item is overdue.
+    """
     day = rhythm.day(last_notified_at) + WEEK
     return max(rhythm.get_last_by(day), rhythm.next(after)), Reason.NEXT_MESSAGE
 
 
 def get_earliest_update_time(last_notified_at: datetime, deadline: datetime) -> datetime:
-    """Return when an item may be announced again in new words, so that a stream of changes causes no flood."""
+    """Return when a changed item may be announced again, so that a stream of changes causes no flood.
+
+    Args:
+        last_notified_at: When the item was last announced.
+        deadline: When it is due.
+    """
     return min(last_notified_at + UPDATE_INTERVAL, deadline - LAST_UPDATE_MARGIN)
 
 
 def is_daytime(rhythm: NotificationSchedule, at: datetime) -> bool:
-    """Return whether a message at this time would not wake the person."""
+    """Return whether a message at this time would not wake the person.
+
+    Args:
+        schedule: The person's schedule, which supplies the time zone.
+        when: The time to test.
+    """
     return at.astimezone(get_timezone(rhythm.zone)).hour in DAYTIME_HOURS
 
 

@@ -1,4 +1,4 @@
-"""What crosses between the engine and a platform, and nothing else."""
+"""The values that the engine and the platform adapters exchange: requests, replies, forms and messages."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from bot.models.webhooks import WebhookRequest
 
 
 class RequestSource(StrEnum):
-    """How a request came to us."""
+    """The kind of interaction that produced a request."""
 
     SLASH = "slash"
     LINE = "line"
@@ -29,59 +29,59 @@ class RequestSource(StrEnum):
     FORM = "form"
     SHORTCUT = "shortcut"
     PAGE = "page"
-    """They opened an address on the web."""
+    """A web page was opened."""
     CLOCK = "clock"
     PLACE = "place"
 
 
 class SystemActor(StrEnum):
-    """Who asks when it is no account."""
+    """The author of a request that does not come from an account."""
 
     PUBLIC = "public"
     CLOCK = "clock"
     PLACE = "place"
-    """A platform tells what happened there."""
+    """A platform that reports an event in a workspace."""
 
 
 class UserGroupFailure(StrEnum):
-    """Why it is not known who is in a user group."""
+    """The reason why the members of a user group could not be listed."""
 
     NEVER = "never"
-    """This platform does not tell us."""
+    """The platform does not list them."""
     DENIED = "denied"
-    """We lack a permission there, which an operator can give us."""
+    """The bot lacks a permission, which an operator can grant."""
     GONE = "gone"
     DISABLED = "disabled"
     LARGE = "large"
-    """More people than `MOST_IN_USER_GROUP`."""
+    """It has more than `MAX_USER_GROUP_SIZE` members."""
     FAILED = "failed"
-    """The platform could not be asked now."""
+    """The platform is temporarily unavailable."""
 
 
 MOST_IN_USER_GROUP = 2000
-"""As many as the lines of a pasted list."""
+"""The same limit as for the lines of a pasted member list."""
 
 
 @frozen(kw_only=True)
 class UserGroup:
-    """A user group of a platform, as it was read for one request."""
+    """A Slack user group or Discord role, as it was fetched for one request."""
 
     name: str
-    """As people mention it: "@civil"."""
+    """The name by which people mention it: "@civil"."""
     accounts: Mapping[AccountRef, str] = field(default_factory=dict)
-    """Who is in it and can take part, and how the platform shows them."""
+    """The members who can take part, with their display names."""
     left_out: tuple[str, ...] = ()
-    """Names of bots and of deactivated users in it."""
+    """The names of the bots and deactivated users in it."""
     unsure: int = 0
-    """How many more are in it: the platform did not say who or what they are."""
+    """The number of further members whom the platform did not identify."""
     unread: UserGroupFailure | None = None
-    """Why we do not know who is in it. None: we know."""
+    """Why its members could not be listed, or None if they were."""
     lacks: str = ""
-    """The permission that we would need, as the platform calls it."""
+    """The platform's name for the permission that the bot needs to list the members."""
     mark: str = ""
-    """Its id, where a group can follow it."""
+    """Its id, if it can be used in a role mapping."""
     people: int = 0
-    """How many people have it, also where nobody tells who they are."""
+    """The number of its members, which may be known even if they cannot be listed."""
 
 
 @frozen(kw_only=True)
@@ -127,7 +127,11 @@ class CapabilityRegistry:
     """By the platform's name in addresses."""
 
     def get(self, address: AccountRef | ChannelRef) -> PlatformCapabilities:
-        """Return the capabilities of the platform of an address, or the defaults if it has declared none."""
+        """Return the capabilities of a platform, or the defaults if it has declared none.
+
+        Args:
+            address: Any account or channel on that platform.
+        """
         return self.by_platform.get(address.platform, _PLAIN_CHAT)
 
     def list_opt_in_platforms(self) -> tuple[str, ...]:
@@ -137,83 +141,104 @@ class CapabilityRegistry:
 
 @frozen
 class PlatformInfo:
-    """What the platform tells about a request, its author, and the people mentioned in it."""
+    """What the platform reports about a request, its author and the people mentioned in it."""
 
     name: str = ""
-    """How the platform shows the person."""
+    """The author's display name."""
     mail: str = ""
-    """Their e-mail address, where they have proved it in the browser."""
+    """The author's email address, if they have verified it in the browser."""
     current: bool = False
-    """`name` is their present name everywhere on the platform. If we know another one, it is replaced."""
+    """Whether `name` is their current name throughout the platform, and so replaces the stored one."""
     sighting: MemberStatus | None = None
-    """Whether the author is there now; or of whom a platform tells something. None: it does not say."""
+    """The status of the author, or of the subject of a platform event. None if the platform reports none."""
     locale: str = ""
     zone: str = ""
-    """The person's time zone, where the platform tells it."""
+    """The author's IANA time zone, if the platform reports it."""
     administrator: bool = False
-    """Administers the space."""
+    """Whether the author administers the workspace."""
     auth: AuthLevel = AuthLevel.VERIFIED
-    """What the adapter knows of the credential. Handlers read `Call.auth`, which also knows the account."""
+    """What the adapter knows of the credential. Handlers use `CommandContext.auth`, which also considers the
+    account.
+    """
     has_forms: bool = True
     """Whether a form can be shown. If not, an inexact line is confirmed with a button."""
     may_start: bool = True
-    """May start a group in the channel."""
+    """Whether the author may create a group in the channel."""
     channel: str = ""
-    """What the platform calls the channel."""
+    """The platform's name for the channel."""
     needs_to_see: str = ""
-    """The permission that we lack to see who is in the channel, where not everybody can read it."""
+    """The permission that the bot lacks to list the members of a private channel."""
     takes_no_messages: bool = False
-    """Nothing can be posted in the channel itself: it is a forum, which holds threads. Platforms do not always say."""
+    """Whether the channel holds only threads, so that nothing can be posted in it directly. Not always reported."""
     picks_roles: bool = False
-    """A window can offer the roles or user groups of the place."""
+    """Whether a form can offer the workspace's roles or user groups."""
     picks_from: str = ""
-    """The space whose channels a window can offer, also in a private conversation. Empty: it cannot."""
+    """The workspace whose channels a form can offer, even in a private conversation. Empty if it cannot."""
     lacks: str = ""
-    """What we would have to be allowed to post in the channel, as the platform calls it. Platforms do not
-    always say."""
+    """The platform's name for the permission that the bot lacks to post in the channel. Not always reported."""
     rings_roles: bool = True
-    """A mention of a role or user group notifies those who have it."""
+    """Whether mentioning a role or user group notifies its members."""
     may_pin: bool = True
-    """We may pin messages to the channel."""
+    """Whether the bot may pin messages in the channel."""
     permalink: str = ""
     mentions: Mapping[str, AccountRef] = field(default_factory=dict)
-    """Each mention as it was typed, and whom it means."""
+    """The account for each mention, keyed by its text in the request."""
     names: Mapping[AccountRef, str] = field(default_factory=dict)
-    """The names of those who were mentioned, if the platform tells them."""
+    """The display names of the mentioned accounts, if the platform reports them."""
     bots: frozenset[AccountRef] = frozenset()
-    """Bots among them, if the platform tells."""
+    """The mentioned accounts that are bots, if the platform reports it."""
     deactivated: frozenset[AccountRef] = frozenset()
-    """Accounts among them that were deactivated."""
+    """The mentioned accounts that are deactivated."""
     user_groups: Mapping[str, UserGroup] = field(default_factory=dict)
-    """Each user group as it was typed, and who is in it. Only where a command takes one."""
+    """The mentioned user groups, keyed by their text. They are fetched only for commands that accept one."""
 
     @property
     def is_here(self) -> bool:
-        """Whether the platform says that the author is there."""
+        """Whether the platform confirms that the author is in the channel or workspace."""
         return self.sighting is not None and self.sighting.here is True
 
     def called(self, account: AccountRef) -> str:
-        """The name of somebody who was mentioned; at worst the id that the platform gives them."""
+        """Return the name of a mentioned account, or its platform id if the name is unknown.
+
+        Args:
+            account: An account from `mentions`.
+        """
         return self.names.get(account) or account.user
 
 
 def handle(name: str) -> str:
-    """A name as people write it behind an @, in one word: "@Ana-Diaz"."""
+    """Format a display name as a one-word handle.
+
+    Args:
+        name: A name such as "Ana Diaz".
+
+    Returns:
+        A handle such as "@Ana-Diaz".
+    """
     return "@" + _NO_HANDLE.sub("-", name).strip("-.")
 
 
 def mention(account: AccountRef, name: str, known: dict[str, AccountRef], taken: Container[str] = ()) -> str:
-    """The word for somebody who is mentioned in a text, noted in `known`. Each person has their own, and none is
-    `taken`."""
-    first = handle(name)
-    if first == "@":
-        first = f"@{account.user}"
-    word, number = first, 1
-    while word in taken or known.get(word, account) != account:
+    """Choose a unique handle for a mentioned account, and record it.
+
+    Args:
+        account: The mentioned account.
+        name: Its display name.
+        mentions: The handles assigned so far. The new one is added.
+        taken: Further handles that must not be used.
+
+    Returns:
+        The handle, with a numeric suffix if another account has the same one.
+    """
+    base = handle(name)
+    if base == "@":
+        base = f"@{account.user}"
+    candidate, number = base, 1
+    while candidate in taken or known.get(candidate, account) != account:
         number += 1
-        word = f"{first}-{number}"
-    known[word] = account
-    return word
+        candidate = f"{base}-{number}"
+    known[candidate] = account
+    return candidate
 
 
 _NO_HANDLE = re.compile(r"[\s<>@&;:|,\"'“”„«»]+")
@@ -221,167 +246,196 @@ _NO_HANDLE = re.compile(r"[\s<>@&;:|,\"'“”„«»]+")
 
 @frozen
 class Request:
-    """Somebody asks for a command: as a text line, or as a path with given values.
-
-    `id` comes from the platform. A request that comes twice is done once, and answered alike.
-    """
+    """The input to the engine: a typed line, or a command path with named arguments."""
 
     id: str
+    """The platform's id for the interaction. A repeated request is executed once, and gets the same reply."""
     actor: AccountRef | SystemActor
     channel: ChannelRef
     source: RequestSource
     line: str = ""
+    """The typed text. If it is empty, `path` and `arguments` apply."""
     path: str = ""
     given: Mapping[str, str] = field(default_factory=dict)
+    """Unparsed values by parameter name."""
     known: PlatformInfo = PlatformInfo()
     card: MessageRef | None = None
+    """The message whose button was clicked, if any."""
     draft: str = ""
+    """The key of the draft that a submitted form continues."""
     on_answer: bool = False
-    """A press on an answer that only this person sees. Unlike a card, it can be about a group that meets elsewhere."""
+    """Whether the click was on a private reply. Unlike a card, that may concern a group in another channel."""
 
 
 @frozen
 class UserLocale:
-    """For whom words are written: an IANA zone and the code of a language that we speak."""
+    """The supported language and the IANA time zone in which text is rendered."""
 
     language: str = "en"
     zone: str = "UTC"
     now: datetime | None = field(default=None, compare=False)
-    """When they are written, where that is known: short dates leave out the present year."""
+    """The time of rendering, if known. Short dates omit the current year."""
     reads: str = ""
-    """The locale of somebody whose language we do not speak. Members may have translated a question into it."""
+    """The user's own locale, if its language is not supported. Members may have translated a question into it."""
 
 
 UNKNOWN_READER = UserLocale()
-"""In a reply, until the engine fills in for whom it is."""
+"""The placeholder in a reply, until the engine sets the recipient's locale."""
 
 
 @frozen
 class Attachment:
+    """A text file that is sent with a reply."""
+
     name: str
     text: str
     beside: tuple[Block, ...] = ()
-    """What a chat says beside it. Where chats take no files, they show the blocks of the answer."""
+    """The message that accompanies the file in a chat. A chat without file uploads shows the reply's blocks
+    instead.
+    """
 
 
 @frozen
 class Reply:
-    """An answer for this person. `why` is None when the request was accepted. The engine fills in `reader`. A handler
-    does it only if it has just changed the language or the time zone."""
+    """The engine's private response to a request."""
 
     blocks: tuple[Block, ...]
     why: ErrorCode | None = None
+    """Why the request was rejected, or None if it was accepted."""
     faults: tuple[FieldError, ...] = ()
     reader: UserLocale = UNKNOWN_READER
+    """Set by the engine. A handler sets it only if it has just changed the language or the time zone."""
     instead: tuple[Block, ...] = ()
-    """What is stored in place of an answer that is shown only once. A request that comes again gets this."""
+    """What is stored in place of a reply that may be shown only once. A repeated request gets these blocks."""
     window: LazyText | None = None
-    """The title of the window in which it opens on Slack, at most 24 characters. None: it is a message."""
+    """The title of the Slack modal that shows the reply, at most 24 characters. None sends a message."""
     group: str = ""
-    """The name of the group in which it was asked. The engine says it, `address` and `zone`."""
+    """The name of the request's group. The engine sets this and the other `group_` fields."""
     address: str = ""
-    """Of that group's page on the web; empty where it has none."""
+    """The slug of the group's web page, or "" if it has none."""
     terms: str = ""
-    """That group's terms for contributions."""
+    """The group's participation policy."""
     zone: str = "UTC"
     entry: ListItem | None = None
-    """The thing that a page shows, or that was begun, as it stands in lists. Its citation is made of it."""
+    """The entity that a page shows or that was just created, as it appears in lists. Citations are built from it."""
     file: Attachment | None = None
-    """What it is as a file, where the web or the chat takes one."""
+    """The same content as a file, for platforms that can offer one."""
     brief: LazyText | None = None
-    """The line that takes the place of a thing in the daily message when one of its buttons was pressed there: "You
-    voted yes: Send the draft?". None: the first paragraph of the answer."""
+    """The line that replaces an item in the daily message after a click on one of its buttons.
+
+    An example is "You voted yes: Send the draft?". None uses the first paragraph of the reply.
+    """
     otherwise: Button | None = None
-    """What typed `undo` offers afterwards, where the answer has no **Undo** button: "Take my vote back"."""
+    """What the `undo` command offers afterwards if the reply has no **Undo** button: "Take my vote back"."""
     opens: str = ""
-    """The key of a draft whose window opens in place of this answer."""
+    """The key of a draft whose form opens instead of this reply."""
     is_farewell: bool = False
-    """The person was erased. Nothing more is stored about them."""
+    """Whether the request erased its author, so that nothing more may be stored about them."""
     posts: tuple[tuple[ChannelRef, MessageContent, bool], ...] = ()
-    """For a program: the new messages that its owner may read. Each with its channel, and whether it is an edit."""
+    """For API clients: the new messages that the token's owner may read, as (channel, content, is an edit)."""
 
     @classmethod
     def of(cls, text: LazyText, *buttons: Button) -> Reply:
-        """One paragraph, and what can be done next."""
+        """Build a reply of one paragraph.
+
+        Args:
+            text: The paragraph.
+            *buttons: Buttons to show in a row below it.
+        """
         return cls((Paragraph(text), ButtonRow(buttons)) if buttons else (Paragraph(text),))
 
     @property
     def accepted(self) -> bool:
+        """Whether the request succeeded."""
         return self.why is None
 
 
 @frozen
 class Suggestion:
-    """One choice: the `value` that is sent, and the `label` that is shown. `about` is shown below it in a window, where
-    there is room."""
+    """A choice in a menu or in autocomplete: the `value` that is submitted and the `label` that is shown."""
 
     value: str
     label: LazyText
     about: LazyText | None = None
+    """Shown below the label in forms that have room for it."""
 
 
 class FieldType(StrEnum):
-    """The sort of a field."""
+    """The input control of a form field."""
 
     TEXT = "text"
     LONG = "long"
     """Text of several lines."""
     MENU = "menu"
     SEVERAL = "several"
-    """A menu from which several are picked."""
     RADIO = "radio"
     TICKS = "ticks"
     DATE = "date"
-    """A day and an hour."""
+    """A day and a time of day."""
     DAY = "day"
     PERSON = "person"
     PEOPLE = "people"
     CHANNEL = "channel"
-    """Only where the platform offers its channels (`PlatformInfo.picks_from`)."""
+    """Available only with `PlatformInfo.channel_picker_workspace`."""
     ROLES = "roles"
-    """Only where the platform offers its roles or user groups (`PlatformInfo.picks_roles`)."""
+    """Available only with `PlatformInfo.has_role_picker`."""
 
 
 @frozen
 class FormField:
-    """One question of a window, filled in with `value`, which is always as one would type it."""
+    """One field of a form. An empty field is treated like an omitted argument."""
 
     name: str
-    """The parameter that it fills. Some do more: "choice 1" is a part of `choice`. "choice no=" says so before
-    what is in it: "no=2, 5". "+secret+advisory" has a tick for each of two parameters that are yes or no. An empty
-    field says nothing: it is as if the parameter was not typed."""
+    """The parameter that the field fills. There are three special forms.
+
+    - "choice 1" is one of several fields whose values are joined into the list `choice`.
+    - "choice no=" also prefixes its value: "no=2, 5".
+    - "+secret+advisory" has a checkbox for each of two boolean parameters.
+    """
     label: LazyText
     input: FieldType = FieldType.TEXT
     required: bool = False
     hint: LazyText | None = None
     value: str = ""
+    """The initial value, as a user would type it."""
     choices: tuple[Suggestion, ...] = ()
     at: datetime | None = None
-    """The moment that `value` means, for a date."""
+    """For a date field, the time that `value` denotes."""
     accounts: tuple[AccountRef, ...] = ()
-    """Whom `value` mentions, for people."""
+    """For a people field, the accounts that `value` mentions."""
     fault: LazyText | None = None
     most: int = 300
-    """Characters at most."""
+    """In characters."""
 
 
 def list_field_params(field: str) -> tuple[str, ...]:
-    """The parameters that a field of this name fills."""
+    """List the parameters that a form field fills.
+
+    Args:
+        field: The field's name (see `FormField.name`).
+    """
     return tuple(field[1:].split("+")) if field.startswith("+") else (field.partition(" ")[0],)
 
 
 def fields_to_arguments(fields: Mapping[str, str]) -> dict[str, str]:
-    """What is in the fields of a window, as one would type it for each parameter."""
-    given: dict[str, str] = {}
+    """Convert the values of a submitted form to command arguments.
+
+    Args:
+        fields: The submitted values by field name.
+
+    Returns:
+        The values by parameter name, as a user would type them.
+    """
+    arguments: dict[str, str] = {}
     for name, value in fields.items():
-        filled = list_field_params(name)
+        params = list_field_params(name)
         if name.startswith("+"):
-            ticked = split_list(value)
-            given |= {param: "yes" if param in ticked else "no" for param in filled}
+            checked = split_list(value)
+            arguments |= {param: "yes" if param in checked else "no" for param in params}
         else:
-            said = name.partition(" ")[2] if name.endswith("=") and value else ""
-            given[filled[0]] = join_list(filter(None, (given.get(filled[0], ""), said + value)))
-    return given
+            prefix = name.partition(" ")[2] if name.endswith("=") and value else ""
+            arguments[params[0]] = join_list(filter(None, (arguments.get(params[0], ""), prefix + value)))
+    return arguments
 
 
 SEND = Text("Send")
@@ -389,7 +443,7 @@ SEND = Text("Send")
 
 @frozen
 class Form:
-    """A window that asks for values. It comes back as a Request with door `form` and `draft`."""
+    """A response that asks for values. Its submission is a `Request` with the source `FORM` and the same `draft`."""
 
     path: str
     title: LazyText
@@ -398,24 +452,31 @@ class Form:
     """At most five (Discord)."""
     draft: str
     question: LazyText | None = None
-    """What it is about, where the title alone does not say it: the question of a poll."""
+    """The subject, if the title alone does not name it: the question of a poll, for example."""
     submit: LazyText = SEND
-    """On its button."""
     submits: tuple[str, tuple[Suggestion, ...]] = ("", ())
-    """More buttons that send it, on a page: the parameter to which each gives another value."""
+    """Further submit buttons on a web page: the name of a parameter, and the value that each button gives it."""
     faults: tuple[FieldError, ...] = ()
     reader: UserLocale = UserLocale()
     kept: tuple[tuple[str, str], ...] = ()
-    """What the draft keeps, as it would be typed: parameter and value. A button chose it, or it has no field."""
+    """The (parameter, value) pairs in the draft that a button chose or that have no field."""
     carries: tuple[tuple[str, str], ...] = ()
-    """Values of hidden parameters that come back with it: which text it showed."""
+    """The values of hidden parameters that are submitted with the form, such as the text version that it showed."""
 
     def map_fields(self, change: Callable[[FormField], FormField]) -> Form:
-        """The same window with every field changed."""
+        """Return a copy with every field transformed.
+
+        Args:
+            transform: Returns the replacement for a field.
+        """
         return replace(self, fields=tuple(map(change, self.fields)))
 
     def filled(self, values: Mapping[str, str]) -> Form:
-        """The same window with these values, by the names of the fields. What was typed stays."""
+        """Return a copy whose empty fields are filled in. Values that the user typed are kept.
+
+        Args:
+            values: The initial values by field name.
+        """
         return self.map_fields(lambda field: replace(field, value=field.value or values.get(field.name, "")))
 
 
@@ -440,55 +501,61 @@ class DirectEmail:
 
 @frozen
 class MessageContent:
-    """A post, or the edit of an earlier one, that nobody asked for right now. The dispatcher fills in `nonce`, `card`
-    and `doubted`."""
+    """A message that the outbox posts or edits, as opposed to a reply.
+
+    The outbox dispatcher sets `nonce`, `is_card` and `may_be_duplicate`.
+    """
 
     blocks: tuple[Block, ...]
     reader: UserLocale
     nonce: str = ""
-    """Our own mark on the message: the same for every try to send it."""
+    """An id that is the same for every attempt to send the message."""
     card: bool = False
-    """It shows one thing, and all its buttons belong to that. Otherwise they belong to the blocks above
-    them."""
+    """Whether it shows one entity, to which all its buttons belong. Otherwise they belong to the blocks above them.
+    """
     doubted: bool = False
-    """An earlier try may have done some of it: nothing is added before it was looked for."""
+    """Whether an earlier attempt may have partly succeeded, so that the gateway must check before it posts."""
     push: LazyText | None = None
-    """The line that phones show, and screen readers read first. None: the first block."""
+    """The line that push notifications show and screen readers read first. None uses the first block."""
     answers: MessageRef | None = None
-    """The card in the same channel that this post is a reply to (`outbox.find_posted_card`). Or the e-mail of
-    somebody that it answers: then its first button leads to the page, and its second one ends our e-mails."""
+    """The card in the same channel, or the inbound email, to which this message replies.
+
+    In a reply to an email, the first button leads to the page and the second unsubscribes.
+    """
     sender: str = ""
-    """Who invites somebody by it. Its first button leads in, its second one is the way out."""
+    """For an invitation, who sent it. The first button accepts and the second opts out."""
     groups: tuple[int, ...] = ()
-    """The ids of the groups that it is about. If there is only one, that group is the sender of the e-mail. Empty: the
-    groups of its buttons count, unless it is an invitation."""
+    """The groups that it concerns. A single group is shown as the sender of an email.
+
+    If it is empty, the groups of the buttons apply, except in an invitation.
+    """
     public_page: str = ""
-    """The path of a page for everybody. An e-mail leads there, and can be forwarded."""
+    """The path of a public page. An email links to it, and is safe to forward."""
     asks_several: bool = False
-    """It asks more than one thing, so nobody can tell what a "yes" to it means."""
+    """Whether it asks more than one question, so that a reply of "yes" would be ambiguous."""
     is_silent: bool = False
-    """It makes no sound, where the platform can do that."""
+    """Whether it is posted without a notification sound, on platforms that support that."""
     deleted_after: timedelta | None = None
-    """So long after it was posted, it is deleted. Not for cards: they go when they have nothing to say."""
+    """How long after posting it is deleted. Not for cards, which are deleted when they have no content."""
     is_pinned: bool = False
-    """It is pinned to its channel, where we may do that."""
+    """Whether it is pinned in its channel, if the bot has that permission."""
     thread: str = ""
-    """The thread of the channel in which a new post stands. In a forum it begins one, if there is none."""
+    """The thread in which a new message is posted. In a forum, a message without a thread starts one."""
     standing: Tone | None = None
-    """Of a question: in a forum, its post says how it stands."""
+    """The status of a poll, which a forum shows on its post."""
     bearers: tuple[AccountRef, ...] = ()
-    """For the address of a role: who has it now, and nobody else."""
+    """For a role assignment: exactly the accounts that should have the role."""
     rings: tuple[str, ...] = ()
-    """The ids of roles or user groups that a new post notifies."""
+    """The roles or user groups that a new message notifies."""
     is_sign_in: bool = False
     """The link of this email starts a session at `AuthLevel.VERIFIED`."""
     direct_email: DirectEmail | None = None
     """Set for an email to an address that belongs to no account."""
     webhook: WebhookRequest | None = None
-    """For a program: what is sent in place of the blocks."""
+    """For a webhook: the request that is sent instead of the blocks."""
     once_posted: str = ""
-    """A command of the clock about the same subject, for when it is there for the first time."""
+    """The path of a scheduler command that runs for the same subject after the first successful post."""
     dates: tuple[CalendarEvent, ...] = ()
-    """What it invites to. E-mails have them as a file for calendars."""
+    """The events that it invites to. Emails attach them as an iCalendar file."""
     mentioned: frozenset[str] | None = None
     """For the delivery log: the keys of the notifications that it still mentions. None means all that it carries."""

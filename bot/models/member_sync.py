@@ -1,4 +1,4 @@
-"""What a platform tells of a place and its people."""
+"""The values exchanged with a platform when a group's members are synchronised."""
 
 from __future__ import annotations
 
@@ -10,20 +10,27 @@ from bot.frozen import frozen
 
 @frozen
 class MemberStatus:
-    """What the platform says of one account in one channel, or in a whole server or workspace."""
+    """What a platform reports about one account in a channel or a whole workspace."""
 
     account: AccountRef
     here: bool | None = None
-    """None: it does not say."""
+    """Whether the account is there, or None if that is not reported."""
     marks: frozenset[str] = frozenset()
-    """The ids of roles or user groups that they have."""
+    """The roles or user groups that the account has."""
     lost: frozenset[str] | None = frozenset()
-    """Those that they surely do not have. None: all others."""
+    """The roles that the account is known not to have. None means all that are not in `role_ids`."""
     since: datetime | None = None
-    """On the server since then, where the platform tells."""
+    """When the account joined the server, if the platform reports it."""
 
     def has(self, mark: str) -> bool | None:
-        """Whether they have this role or user group. None: it does not say."""
+        """Check whether the account has a role or user group.
+
+        Args:
+            role_id: The platform's id for it.
+
+        Returns:
+            True or False, or None if the platform did not report it.
+        """
         if mark in self.marks:
             return True
         return False if self.lost is None or mark in self.lost else None
@@ -31,9 +38,9 @@ class MemberStatus:
 
 @frozen
 class SyncRequest:
-    """What to ask a platform about a channel: how many people have these roles, and who of these people is there."""
+    """A query to a platform: how many people have these roles, and which of these accounts are in the channel."""
 
     where: ChannelRef
     marks: tuple[str, ...]
     accounts: tuple[AccountRef, ...]
-    """Empty: the roles are only counted."""
+    """If it is empty, only the holders of the roles are counted."""

@@ -1,4 +1,4 @@
-"""Who asks, and where: the values that every command is given, read once per command."""
+"""The person, group and membership of a request, which are loaded once for each command."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from bot.models.interactions import PlatformInfo, UserLocale
 
 
 class Role(StrEnum):
-    """What a seat may do, each including the ones before."""
+    """A member's role in a group. Each has the permissions of those before it."""
 
     OBSERVER = "observer"
     MEMBER = "member"
@@ -26,6 +26,7 @@ class Role(StrEnum):
 
     @property
     def rank(self) -> int:
+        """The position in the hierarchy, from 0 for an observer."""
         return _RANKS[self]
 
 
@@ -33,6 +34,12 @@ _RANKS = {role: rank for rank, role in enumerate(Role)}
 
 
 def higher(role: Role, lent: Role | None) -> Role:
+    """Return the higher of a member's own role and their temporary role.
+
+    Args:
+        role: The permanent role.
+        temporary_role: The temporary role, or None if they have none.
+    """
     return lent if lent is not None and lent.rank > role.rank else role
 
 
@@ -46,11 +53,11 @@ ROLE_WORDS: Final[Mapping[str, Role]] = MappingProxyType(
         Role.COORDINATOR,
     )
 )
-"""What people call a role besides its own name, in small letters."""
+"""Other names that are accepted for the roles, in lower case."""
 
 
 class GroupStatus(StrEnum):
-    """Where a group is in its life: `forming` until its first poll has closed."""
+    """The lifecycle status of a group. It is `FORMING` until its first poll has closed."""
 
     FORMING = "forming"
     ACTIVE = "active"
@@ -58,70 +65,70 @@ class GroupStatus(StrEnum):
 
 
 class JoinPolicy(StrEnum):
-    """How one gets a seat without being added."""
+    """How people can join a group without being added."""
 
     OPEN = "open"
-    """In a channel of the group one joins at once. On the web, a coordinator lets people in."""
+    """People in the group's channels join immediately. On the web, they need a coordinator's approval."""
     APPROVED = "approved"
-    """A coordinator lets people in everywhere."""
+    """Everyone needs a coordinator's approval."""
     EVERYBODY = "everybody"
-    """One joins at once everywhere."""
+    """Everyone joins immediately."""
     ROLES = "roles"
-    """Who has one of the group's roles is a member. Others are added by a coordinator."""
+    """Anyone with a mapped platform role is a member. A coordinator adds the others."""
 
 
 class JoinMethod(StrEnum):
-    """How somebody got their seat."""
+    """How a person became a member."""
 
     FOUNDER = "founder"
-    """They were there before the group's first poll had closed."""
+    """They joined before the group's first poll had closed."""
     ADDED = "added"
     """A coordinator added their account."""
     INVITED = "invited"
-    """A coordinator put them on the list before they came."""
+    """A coordinator listed them before they first used the bot."""
     JOINED = "joined"
-    """They let themselves in."""
+    """They joined without approval."""
     LET_IN = "let in"
-    """They asked, and a coordinator agreed."""
+    """They asked to join, and a coordinator approved."""
     ROLE = "role"
-    """They have a role or user group that the group follows."""
+    """They have a mapped role or user group."""
     GUEST = "guest"
-    """They never came in: they commented from outside. The seat ended when it began, so it gives no right."""
+    """They only submitted a public comment. The membership ended as it began, so it grants no permissions."""
 
 
 class InvitationStatus(StrEnum):
-    """How far somebody was invited by e-mail who has not come yet."""
+    """The progress of an email invitation that has not been accepted yet."""
 
     NONE = ""
-    """They have come, or nobody sends them anything."""
+    """The person has accepted, or is not being invited."""
     WAITING = "waiting"
-    """Others are invited first."""
+    """The invitation is queued behind others."""
     SENT = "sent"
     REMINDED = "reminded"
-    """They get no more."""
+    """The reminder was sent, and no further email follows."""
 
 
 class RoleSyncMode(StrEnum):
-    """Which roles and user groups of a platform matter to a group."""
+    """How a platform's roles and user groups affect membership of a group."""
 
     NOTHING = ""
     VOTERS = "voters"
-    """Some give a vote."""
+    """Some of them grant a vote."""
     PARTS = "parts"
-    """Some also make people observer, facilitator or coordinator."""
+    """Some of them also make people observers, facilitators or coordinators."""
 
 
 NEW_MEMBER_PERIOD = timedelta(days=7)
-"""How long somebody who let themselves in is a new member."""
+"""How long someone who joined without approval counts as a new member."""
 
 
 class SpeakerOrder(StrEnum):
-    """Who speaks next in a meeting."""
+    """The order of the speaker queue in a meeting."""
 
     FAIR = "fair"
-    """Who has not spoken, and whose stakeholder group has spoken least often."""
+    """Priority goes to those who have not spoken, and to the stakeholder group that has spoken least often."""
     ASKED = "asked"
-    """Who asked first."""
+    """Speakers are called in the order in which they asked."""
 
 
 DEFAULT_STAKEHOLDERS = (
@@ -130,8 +137,10 @@ DEFAULT_STAKEHOLDERS = (
     Text("civil society"),
     Text("technical community"),
 )
-"""The constituencies of multistakeholder processes since the Tunis Agenda; stored in the language that
-the group has when it begins."""
+"""The constituencies of multistakeholder processes since the Tunis Agenda.
+
+They are stored in the language that the group has when it is created.
+"""
 OFFERED_STAKEHOLDERS = (
     Text("Government"),
     Text("Private sector"),
@@ -141,37 +150,47 @@ OFFERED_STAKEHOLDERS = (
     Text("Media"),
     Text("Youth"),
 )
-"""What a new group can tick. Their names are understood in all our languages."""
+"""The stakeholder groups that a new group can select. Their names are recognised in all supported languages."""
 
 
 @frozen
 class Person:
-    """A human. `id` is None while an account has never done anything that is kept."""
+    """A user, who may have accounts on several platforms."""
 
     id: int | None
+    """None until something about the person is stored."""
     name: str
     language: str = ""
     zone: str = ""
-    """What they chose, or empty. Only `bot.models.members.resolve_locale` says how they read."""
+    """Like `language`, the person's own choice or "". Use `resolve_locale` for the values that apply."""
     heard_locale: str = ""
     heard_zone: str = ""
-    """What a platform told last, or empty."""
+    """Like `platform_locale`, what a platform last reported, or ""."""
     waits: bool = False
-    """They asked to join this group, and no coordinator has let them in yet. Until then they have no seat."""
+    """Whether their request to join this group awaits approval. Until then they have no membership."""
     gone: bool = False
-    """They left the place where this group meets, or `lost_role`. Until they are back they have no seat."""
+    """Whether they left the group's workspace or channel, or `lost_role`. They have no membership until they
+    return.
+    """
     lost_role: bool = False
     usual: UserLocale = UserLocale()
-    """How their first group reads. It is only looked up where no group is meant."""
+    """The locale of their first group. It is loaded only for requests without a group."""
 
 
 def is_active_member(waits: bool, gone: bool) -> bool:
-    """Whether somebody who has a seat is in the group now. In SQL it is `PRESENT`."""
+    """Return whether a current membership is active. The SQL equivalent is `IS_ACTIVE`.
+
+    Args:
+        is_pending: Whether it awaits approval.
+        is_deactivated: Whether the member has left the workspace or lost their mapped role.
+    """
     return not (waits or gone)
 
 
 @frozen
 class Group:
+    """A working group, with the settings that most commands need."""
+
     id: int
     key: str
     name: str
@@ -180,58 +199,70 @@ class Group:
     stage: GroupStatus
     joining: JoinPolicy
     last_at: datetime
-    """The moment of the last entry: no later one is stamped before it."""
+    """The time of the latest audit entry. No later entry gets an earlier timestamp."""
     public_from: datetime | None = None
-    """The web shows what begins from then on. None: the group is private."""
+    """Entities created from this time on are public on the web. None if the group is private."""
     address: str = ""
-    """Of its page on the web: "harmattan"."""
+    """The name of its web page in URLs, such as "harmattan"."""
     follows: RoleSyncMode = RoleSyncMode.NOTHING
     terms: str = ""
-    """Its terms for contributions: a sentence or a link. Who takes part reads them."""
+    """Its participation policy: a sentence or a link that contributors are shown."""
 
     @property
     def reader(self) -> UserLocale:
+        """The language and time zone of the group's channel messages."""
         return UserLocale(self.language, self.zone)
 
     def was_public(self, at: datetime) -> bool:
+        """Return whether the group was public at a given time.
+
+        Args:
+            when: A timezone-aware time, usually the creation time of an entity.
+        """
         return self.public_from is not None and self.public_from <= at
 
     @property
     def mark(self) -> tuple[tuple[str, str], ...]:
-        """What a button needs to mean this group."""
+        """The arguments with which a button refers to this group."""
         return (("group", str(self.id)),)
 
 
 @frozen
 class Membership:
-    """A person's place in a group. `number` is the pseudonym in the record ("participant 7")."""
+    """A person's membership of a group."""
 
     id: int
     number: int
+    """The member's pseudonym in the audit log: "participant 7"."""
     stakeholder: str
     role: Role
     lent: Role | None
-    """A role that is lent until `lent_until`: who has the turn facilitates."""
+    """A role held for a limited time, such as facilitator during a turn in a rotation."""
     lent_until: datetime | None
-    """None: until it is taken back."""
+    """None if the temporary role lasts until it is revoked."""
     votes: bool
-    """Staff of the group do not."""
+    """False for the group's staff."""
     added_by: int
-    """Who added them, until they do something themselves."""
+    """Who added the member. It is kept only until the member first acts."""
     held_by: str
-    """The role or user group by which they have it, as the platform calls it. Empty: they have it by themselves."""
+    """The platform role or user group on which the membership depends, or "" if it depends on none."""
 
     @property
     def acts_as(self) -> Role:
-        """The higher one of its own role and the lent one."""
+        """The higher of the member's own role and their temporary role."""
         return higher(self.role, self.lent)
 
     @property
     def coordinates(self) -> bool:
+        """Whether the effective role is coordinator."""
         return self.acts_as is Role.COORDINATOR
 
     def at(self, at: datetime) -> Membership:
-        """The seat as it acts at a moment: what was lent until then is lent no more."""
+        """Return the membership without its temporary role if that has expired.
+
+        Args:
+            now: A timezone-aware time.
+        """
         if self.lent is None or self.lent_until is None or at < self.lent_until:
             return self
         return replace(self, lent=None, lent_until=None)
@@ -239,14 +270,12 @@ class Membership:
 
 @frozen
 class CallerInfo:
-    """What one query says about a request."""
+    """The person, group and membership of a request. Each is None if there is none."""
 
     person: Person | None
     group: Group | None
     seat: Membership | None
 
-
-# How somebody reads: what they chose comes first, then what their platform says, then what their group has.
 
 _UNTOLD: Final = PlatformInfo()
 
@@ -254,32 +283,69 @@ _UNTOLD: Final = PlatformInfo()
 def resolve_locale(
     person: Person, group: Group | None = None, at: datetime | None = None, known: PlatformInfo = _UNTOLD
 ) -> UserLocale:
-    """`group`: the one that it is about. Without one, the person's first group counts. `known`: what the platform says
-    just now, of somebody who asks."""
+    """Determine a person's language and time zone: their own choice, then their platform's, then their group's.
+
+    Args:
+        person: The recipient.
+        group: The group concerned. None uses the person's first group.
+        now: The time of rendering, if known.
+        platform_info: What the platform reports with the person's current request.
+
+    Returns:
+        The locale in which to render text for them.
+    """
     locale = known.locale or person.heard_locale
     language = person.language or (locale and find_language(locale))
-    usual = group or person.usual
-    zone = own_zone(person, known) or usual.zone
-    return UserLocale(language or usual.language, zone, at, "" if language else locale)
+    fallback = group or person.usual
+    timezone = own_zone(person, known) or fallback.zone
+    return UserLocale(language or fallback.language, timezone, at, "" if language else locale)
 
 
 def own_zone(person: Person, known: PlatformInfo) -> str:
-    """Empty where nobody knows it."""
+    """Return the time zone that a person chose or their platform reported, or "" if there is none.
+
+    Args:
+        person: The stored person.
+        platform_info: What the platform reports with the current request.
+    """
     return person.zone or known.zone or person.heard_zone
 
 
 def has_changed(account: AccountRef, person: Person, known: PlatformInfo) -> bool:
-    """Whether the platform says something new of their name, language or zone."""
+    """Return whether the platform reports a name, locale or time zone that differs from the stored one.
+
+    Args:
+        account: The account that sent the request.
+        person: The stored person.
+        platform_info: What the platform reports with the request.
+    """
     is_new = heard(account, person, known) != (person.heard_locale, person.heard_zone)
     return is_new or is_renamed(account, person, known)
 
 
 def is_renamed(account: AccountRef, person: Person, known: PlatformInfo) -> bool:
-    """Whether the platform is sure of a new name, or we only had an id."""
+    """Return whether to replace the stored name, because the reported one is current or only an id was stored.
+
+    Args:
+        account: The account that sent the request.
+        person: The stored person.
+        platform_info: What the platform reports with the request.
+    """
     return known.name not in ("", person.name) and (known.current or person.name == account.user)
 
 
 def heard(account: AccountRef, person: Person, known: PlatformInfo) -> tuple[str, str]:
-    """The locale and zone to keep, for messages that come by themselves. A browser speaks only for its own pages."""
-    told = _UNTOLD if account.is_email else known
-    return told.locale or person.heard_locale, told.zone or person.heard_zone
+    """Return the locale and time zone to store for a person's notifications.
+
+    A browser's settings apply only to its own pages, so they are ignored for email accounts.
+
+    Args:
+        account: The account that sent the request.
+        person: The stored person, whose values are kept if the platform reports none.
+        platform_info: What the platform reports with the request.
+
+    Returns:
+        The locale code and the IANA time zone. Either may be "".
+    """
+    reported = _UNTOLD if account.is_email else known
+    return reported.locale or person.heard_locale, reported.zone or person.heard_zone

@@ -1,4 +1,4 @@
-"""When a person's regular message is sent: by their own clock, on days that are not quiet."""
+"""The schedule of a person's regular message, and the prompts for changing it."""
 
 from __future__ import annotations
 
@@ -20,71 +20,109 @@ NO_MESSAGES: Final = ("settings", {"messages": "channel"})
 
 
 class NotificationFrequency(StrEnum):
+    """How often a person gets their regular private message."""
+
     DAILY = "daily"
     WEEKLY = "weekly"
     CHANNEL = "channel"
-    """Never: the channel names them."""
+    """Never. They are mentioned in the channel instead."""
 
 
 @frozen
 class NotificationSchedule:
-    """`quiet` are days of the week without messages; Monday is 0."""
+    """The days and the local hour at which a person gets their regular message."""
 
     zone: str
     often: NotificationFrequency = NotificationFrequency.DAILY
     hour: int = HOUR
     quiet: frozenset[int] = WEEKEND
+    """The weekdays without messages. Monday is 0."""
 
     def day(self, at: datetime) -> date:
-        """Which day it is where the person is."""
+        """Return the date in the person's time zone.
+
+        Args:
+            when: A timezone-aware time.
+        """
         return to_local_date(at, self.zone)
 
     def next(self, after: datetime) -> datetime:
-        """When the first message behind a moment goes."""
+        """Return the time of the next regular message, in UTC.
+
+        Args:
+            after: Exclusive lower bound, timezone-aware.
+        """
         day = self.day(after)
         while not self._has_message(day) or self._on(day) <= after:
             day += DAY
         return self._on(day)
 
     def get_last_by(self, day: date) -> datetime:
-        """Return the time of the last message on or before a given day."""
+        """Return the time of the last message on or before a given day, in UTC.
+
+        Args:
+            day: A date in the person's time zone.
+        """
         while not self._has_message(day):
             day -= DAY
         return self._on(day)
 
     def _has_message(self, day: date) -> bool:
-        """If all days are quiet, Monday has one."""
-        weekday, working = day.weekday(), [each for each in range(7) if each not in self.quiet] or [0]
-        return weekday == working[0] if self.often is NotificationFrequency.WEEKLY else weekday in working
+        """Return whether a message is sent on a day. If all days are quiet, Monday has one."""
+        weekday, working_days = (
+            day.weekday(),
+            [number for number in range(7) if number not in self.quiet] or [0],
+        )
+        return (
+            weekday == working_days[0]
+            if self.often is NotificationFrequency.WEEKLY
+            else weekday in working_days
+        )
 
     def _on(self, day: date) -> datetime:
         return local_to_utc(datetime.combine(day, time(self.hour)), self.zone)
 
 
 def usual_rhythm(zone: str) -> NotificationSchedule:
-    """Of who chose none: each working day there."""
+    """Build the schedule of a person who has chosen none: one message on each local working day.
+
+    Args:
+        timezone: An IANA time zone, which also determines the weekend.
+    """
     return NotificationSchedule(zone, quiet=get_weekend_days(zone))
 
 
 def in_a_week(at: datetime, zone: str) -> datetime:
-    """What a calendar proposes: the first evening there that is a week away."""
-    week = at + 7 * DAY
+    """Return the first local evening that is at least a week away, as the default for a date picker.
+
+    Args:
+        now: The current time.
+        timezone: An IANA time zone.
+
+    Returns:
+        18:00 on that day, converted to UTC.
+    """
+    earliest = at + 7 * DAY
     evenings = (
         local_to_utc(datetime.combine(NotificationSchedule(zone).day(day), EVENING), zone)
-        for day in (week, week + DAY)
+        for day in (earliest, earliest + DAY)
     )
-    return next(evening for evening in evenings if evening >= week)
+    return next(evening for evening in evenings if evening >= earliest)
 
 
 def fewer_messages() -> tuple[Block, ...]:
-    """Asked where somebody follows the link that ends our e-mails."""
+    """Render the choice between no emails and a weekly one, for someone who follows an unsubscribe link."""
     stop = Button(Text("Stop them"), "settings", (("messages", NotificationFrequency.CHANNEL.value),))
     weekly = Button(Text("One a week"), "settings", (("messages", NotificationFrequency.WEEKLY.value),))
     return Heading(Text("Stop all e-mails?")), ButtonRow((stop, weekly))
 
 
 def invitation(rhythm: NotificationSchedule) -> tuple[Block, ...]:
-    """Asked once, after somebody's first vote, where nobody is written to before they agreed."""
+    """Render the offer of a daily message, shown after a first vote on platforms that require an opt-in.
+
+    Args:
+        schedule: The schedule that would apply.
+    """
     question = Text(
         "Do you want one message a day, at {hour} in {city}, when something waits for you?",
         hour=f"{rhythm.hour}:00",

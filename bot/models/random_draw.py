@@ -1,15 +1,14 @@
-"""Draws that anybody can repeat: RFC 3797, "Publicly Verifiable Random Selection".
+"""Publicly verifiable random selection (RFC 3797).
 
-A pool is numbered and published, and so are the sources: numbers that nobody can know or choose yet, such as
-next week's lottery. Once they are out, everybody gets the same picks from the pool and the numbers.
+A numbered pool is published together with the sources of randomness: numbers that nobody can know or choose yet,
+such as next week's lottery. Once the numbers are known, anyone can compute the same picks.
 
-1. The numbers of a source are sorted, each is written without needless zeros and with a period, and the
-   source is closed by a slash. The sources one after the other, in published order, are the key (section 4):
-   `9319./2.5.8.10.12./`.
-2. For i = 0, 1, 2 …, MD5(i, key, i) is a number of 128 bits, with i as two bytes. Modulo how many are left in
-   the pool, it picks the next one, which leaves the pool.
+1. The numbers of a source are sorted, each is written with a period and without needless zeros, and the source
+   ends with a slash. The key is all sources in their published order (section 4): `9319./2.5.8.10.12./`.
+2. For i = 0, 1, 2 …, MD5(i, key, i) is a 128-bit number, with i as two bytes. Its remainder modulo the size of the
+   remaining pool selects the next entry, which leaves the pool.
 
-MD5 hides nothing here: it mixes numbers that are public.
+MD5 protects no secret here. It only mixes public numbers.
 """
 
 from __future__ import annotations
@@ -26,21 +25,22 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text
 
 MOST: Final = 65_535
-"""The largest pool: two bytes count the picks."""
+"""The limit that follows from counting the picks in two bytes."""
 
 _LONGEST: Final = 2_000
-"""Characters of one source."""
+"""In characters."""
 _NUMBER: Final = re.compile(r"[0-9]{1,40}(\.[0-9]{0,40})?|\.[0-9]{1,40}")
 _GROUPED: Final = re.compile(r"[0-9]{1,3}(,[0-9]{3})+")
-"""`90,193,202`: three numbers, or one with its digits grouped?"""
+"""Text such as `90,193,202`, which may be three numbers or one."""
 
 
 @frozen
 class Pick:
     """One row of the table in RFC 3797, section 6.
 
-    `index` counts the picks from 1; `md5` is in upper-case hexadecimal; `divisor` is how many were left;
-    `selected` is the number that was picked, from 1.
+    `index` counts the picks from 1, `md5` is in upper-case hexadecimal, `divisor` is the size of the
+    remaining pool,
+    and `selected` is the chosen position in the original pool, from 1.
     """
 
     index: int
@@ -50,45 +50,70 @@ class Pick:
 
 
 def read_source(typed: str) -> str:
-    """The canonical form of one source: `"2 5 12 8 10"` is `2.5.8.10.12./`, and `08285182` is `8285182./`.
+    """Convert the numbers of one source to their canonical form (RFC 3797, section 4).
 
-    The numbers are separated by blanks or commas. Raises `CommandError` for anything else, and for a number that
-    may be a list: a wrong guess would be another draw.
+    Args:
+        text: Numbers separated by spaces or commas, such as "2 5 12 8 10".
+
+    Returns:
+        The sorted numbers, such as `2.5.8.10.12./`.
+
+    Raises:
+        CommandError: The text is not a list of numbers, or is ambiguous. A wrong guess would change the draw.
     """
-    shown = Code(typed if len(typed) <= 80 else f"{typed[:80]}…")
+    excerpt = Code(typed if len(typed) <= 80 else f"{typed[:80]}…")
     if _GROUPED.fullmatch(typed.strip()):
         raise invalid_argument(
             "source",
             Text(
                 "{source} may be one number or several. Write one number without commas, or several with"
                 " blanks between them.",
-                source=shown,
+                source=excerpt,
             ),
         )
     values = typed.replace(",", " ").split() if len(typed) <= _LONGEST else []
     if not values or not all(map(_NUMBER.fullmatch, values)):
         raise invalid_argument(
             "source",
-            Text("{source} is no source. Give its numbers with blanks between them.", source=shown),
+            Text("{source} is no source. Give its numbers with blanks between them.", source=excerpt),
         )
     return "".join(map(_canonical, sorted(map(Decimal, values)))) + "/"
 
 
 def _canonical(value: Decimal) -> str:
-    """`42.`, `0.42`: no zeros before the number or after its fraction, and always a period."""
+    """Format a number with a period and without leading or trailing zeros: `42.`, `0.42`."""
     whole, _, fraction = f"{value:f}".partition(".")
     return f"{whole.lstrip('0') or '0'}.{fraction.rstrip('0')}"
 
 
 def key_of(sources: Iterable[str]) -> str:
-    """The key, from the sources as they were published, in that order. Raises `CommandError`."""
+    """Build the key of a draw.
+
+    Args:
+        sources: The numbers of each source, in the published order.
+
+    Returns:
+        The canonical sources, concatenated.
+
+    Raises:
+        CommandError: A source is invalid.
+    """
     return "".join(map(read_source, sources))
 
 
 def draw(key: str, pool: int, picks: int) -> tuple[Pick, ...]:
-    """`picks` of the numbers from 1 to `pool`, in the order drawn.
+    """Select entries from a pool that is numbered from 1.
 
-    Raises `ValueError` for a pool that is empty or above `MOST`, and for more picks than the pool has.
+    Args:
+        key: The result of `make_draw_key`.
+        pool_size: The number of entries.
+        count: How many to select.
+
+    Returns:
+        The picks, in the order drawn.
+
+    Raises:
+        ValueError: The pool is empty, larger than `MAX_POOL_SIZE`, or smaller than `count`.
     """
     if not (1 <= pool <= MOST and 0 <= picks <= pool):
         raise ValueError(f"{picks} of {pool}")
@@ -96,17 +121,26 @@ def draw(key: str, pool: int, picks: int) -> tuple[Pick, ...]:
 
 
 def _picks(key: bytes, pool: int, picks: int) -> Iterator[Pick]:
-    left = list(range(1, pool + 1))
+    remaining = list(range(1, pool + 1))
     for index in range(picks):
         counter = index.to_bytes(2)
         digest = md5(counter + key + counter, usedforsecurity=False).digest()
-        selected = left.pop(int.from_bytes(digest) % len(left))
-        yield Pick(index + 1, digest.hex().upper(), len(left) + 1, selected)
+        selected = remaining.pop(int.from_bytes(digest) % len(remaining))
+        yield Pick(index + 1, digest.hex().upper(), len(remaining) + 1, selected)
 
 
 def read_pool(text: str) -> tuple[str, ...]:
-    """The names of a pool, one on a line; empty lines count for nothing. Raises `CommandError` that names the
-    line, also for a name that is there twice: it would have two chances."""
+    """Parse the names in a pool.
+
+    Args:
+        text: One name on each line. Empty lines are ignored.
+
+    Returns:
+        The names in order, with their whitespace normalised.
+
+    Raises:
+        CommandError: The pool is empty or too large, or a name is repeated and would have two chances.
+    """
     lines: dict[str, int] = {}
     for number, line in enumerate(text.replace("\r\n", "\n").split("\n"), 1):
         name = " ".join(line.split())
@@ -129,11 +163,29 @@ def read_pool(text: str) -> tuple[str, ...]:
 
 
 def draw_order(sources: Sequence[str], pool: int) -> tuple[int, ...]:
-    """The whole pool, drawn: numbers from 1, the first drawn first. Raises `CommandError` for a bad source."""
+    """Draw a whole pool into a random order.
+
+    Args:
+        sources: The numbers of each source, in the published order.
+        pool_size: The number of entries.
+
+    Returns:
+        The numbers from 1 to `pool_size`, in the order drawn.
+
+    Raises:
+        CommandError: A source is invalid.
+    """
     return tuple(pick.selected for pick in draw(key_of(sources), pool, pool))
 
 
 def bits_needed(pool: int, picks: int) -> int:
-    """The bits of chance that the sources should hold: log2 of the number of possible picks, rounded up
-    (RFC 3797 section 3.3)."""
+    """Compute the entropy that the sources of a draw should have (RFC 3797, section 3.3).
+
+    Args:
+        pool_size: The number of entries.
+        count: How many are selected.
+
+    Returns:
+        The binary logarithm of the number of possible selections, rounded up.
+    """
     return (math.comb(pool, picks) - 1).bit_length()

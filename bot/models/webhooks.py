@@ -1,4 +1,4 @@
-"""What the feature that plans webhooks and the gateway that sends them both know."""
+"""The values and rules that the webhooks feature and the webhook gateway share."""
 
 from __future__ import annotations
 
@@ -12,24 +12,33 @@ from bot.frozen import frozen
 SECRET_PREFIX: Final = "whsec_"  # noqa: S105 - Standard Webhooks begins each secret so
 Networks = tuple[IPv4Network | IPv6Network, ...]
 _GLOBAL_IPV6: Final = IPv6Network("2000::/3")
-"""What is outside of it, such as NAT64, may stand for any IPv4 address."""
+"""Addresses outside this range, such as NAT64, may map to any IPv4 address."""
 
 
 @frozen
 class WebhookRequest:
-    """`since`: when it happened. None for a test, which is not tried again. The URL may hold a secret, too."""
+    """One webhook delivery. The URL is hidden from `repr` because it may contain a secret too."""
 
     url: str = field(repr=False)
     secret: str = field(repr=False)
     body: str
     since: datetime | None
+    """The time of the event. None for a test delivery, which is not retried."""
     is_paused: bool = False
-    """It becomes a dead letter, which is sent when a coordinator resumes the webhook."""
+    """Whether it becomes a dead letter, to be sent when a coordinator resumes the webhook."""
 
 
 def may_reach(address: str, allowed: Networks, *, is_encrypted: bool) -> bool:
-    """Whether a webhook may go to this IP address: to the networks that the operator has `allowed`, and with HTTPS to
-    the public internet. Raises ValueError for what is no IP address."""
+    """Return whether a webhook may be sent to an IP address.
+
+    Args:
+        address: The resolved IP address.
+        allowed: The networks that the operator has allowed, with or without HTTPS.
+        is_encrypted: Whether the URL uses HTTPS, which any other public address requires.
+
+    Raises:
+        ValueError: `address` is not an IP address.
+    """
     ip = ip_address(address)
     if isinstance(ip, IPv6Address):
         ip = ip.ipv4_mapped or ip

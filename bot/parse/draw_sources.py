@@ -1,4 +1,4 @@
-"""What people type for a draw that anybody can repeat (bot.models.random_draw): its sources, and later their numbers."""
+"""Parsing of the sources of a verifiable draw, and later of their numbers (see `bot.models.random_draw`)."""
 
 from __future__ import annotations
 
@@ -13,22 +13,34 @@ MOST_SOURCES: Final = 10
 
 
 def read_sources(typed: str) -> tuple[str, ...]:
-    """Sources, or their numbers, one after the other between bars. Raises CommandError."""
-    given = tuple(" ".join(each.split()) for each in typed.split("|") if each.strip())
-    if len(given) > MOST_SOURCES:
+    """Split a bar-separated list of sources, or of their numbers.
+
+    Raises:
+        CommandError: There are more than `MAX_SOURCES`.
+    """
+    sources = tuple(" ".join(source.split()) for source in typed.split("|") if source.strip())
+    if len(sources) > MOST_SOURCES:
         raise invalid_argument("sources", Text("At most {most} sources fit.", most=MOST_SOURCES))
-    return given
+    return sources
 
 
 def announcing(command: str) -> Code:
-    """An example of how sources are announced with this command."""
+    """Build an example line that announces a source with the given command."""
     return Code(Text('{command} "EuroMillions of next friday"', command=command))
 
 
 def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> bool:
-    """Whether these are numbers of the sources that were announced, and no new sources. `begin` shows how to announce
-    them. Raises CommandError where the numbers fit no announcement."""
-    if not any(_is_number(each) for each in given):
+    """Return whether the values are the numbers of the announced sources, rather than new sources.
+
+    Args:
+        values: The items that the user entered.
+        announced: The sources that were announced earlier.
+        example: A line that announces sources, for the error message.
+
+    Raises:
+        CommandError: They are numbers, but no sources or a different number of sources were announced.
+    """
+    if not any(_is_number(value) for value in given):
         return False
     if not announced:
         raise invalid_argument(

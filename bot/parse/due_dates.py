@@ -1,4 +1,4 @@
-"""A day by which something is due ends where its group is, not where the person is who named it."""
+"""Due dates, whose day ends in the group's time zone rather than in that of the person who set them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,13 @@ from bot.ports import T
 
 
 def resolve_due_date(ctx: CommandContext[T], field: str, typed: datetime, zone: str) -> datetime:
-    """When it is due for a group in `zone`. **Undo** may bring back what has passed. Else raises CommandError."""
+    """Move an all-day due date from the caller's time zone to the group's, unless that puts it in the past.
+
+    An exact time is returned unchanged. So is any date that **Undo** restores, even a past one.
+
+    Raises:
+        CommandError: The date has passed.
+    """
     if ctx.is_undo:
         return typed
     if typed <= ctx.now:

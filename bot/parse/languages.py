@@ -1,5 +1,7 @@
-"""In which languages is a request read? In those of who typed it and of the group, in English, and in those that its
-own words tell."""
+"""Selection of the languages in which a request is parsed.
+
+These are the languages of the user and the group, English, and any that the request's own words indicate.
+"""
 
 from __future__ import annotations
 
@@ -14,28 +16,29 @@ _MOST: Final = 10_000
 
 
 class TypedLanguages:
-    """The languages of people and places. They are looked up once, when somebody first types there."""
+    """The input languages of each user in each channel, which are looked up when they first type there."""
 
     def __init__(self) -> None:
         self._known: dict[tuple[AccountRef | SystemActor, ChannelRef], tuple[str, ...]] = {}
 
     def are_known(self, request: Request) -> bool:
+        """Return whether the languages for the request's author and channel are cached."""
         return (request.actor, request.channel) in self._known
 
     def note(self, request: Request, *languages: str) -> None:
-        """Notes those of a person and a group, and reads in them from now on."""
+        """Cache the languages for the request's author and channel, and activate them."""
         if len(self._known) > _MOST:
             self._known.clear()
         self._known[request.actor, request.channel] = languages
         self.read(request)
 
     def read(self, request: Request) -> None:
-        """From now on, this task or thread reads in the languages of this request."""
-        known = self._known.get((request.actor, request.channel), input_words.get_input_languages())
+        """Make the current task or thread parse input in the languages of this request."""
+        languages = self._known.get((request.actor, request.channel), input_words.get_input_languages())
         input_words.read_in(
-            *known, SOURCE_LANGUAGE, *input_words.told_by(request.line, *request.given.values())
+            *languages, SOURCE_LANGUAGE, *input_words.told_by(request.line, *request.given.values())
         )
 
     def forget(self) -> None:
-        """After a change of a language. That of a group is new for many."""
+        """Empty the cache after a language setting has changed. A group's language affects many entries."""
         self._known.clear()

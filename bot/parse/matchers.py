@@ -152,7 +152,9 @@ def _is_parsable(param: Param, phrase: str) -> bool:
 
 def split_times(phrase: str) -> tuple[str, ...]:
     """Return the times in a list such as `monday 9:00, 14:00 or friday 10:00`, or () if an item is not a time."""
-    if (period := parse_time_range(phrase)) and not are_two_rhythms(period.start):
-        return tuple(str(TimeRange(start, period.minutes)) for start in either(period.start)) or (phrase,)
+    if (time_range := parse_time_range(phrase)) and not are_two_rhythms(time_range.start):
+        return tuple(str(TimeRange(start, time_range.minutes)) for start in either(time_range.start)) or (
+            phrase,
+        )
     items = parse_list(compile_localized(r",? {or} ").sub(", ", phrase))
     return items if all(map(parse_time_range, items)) else ()

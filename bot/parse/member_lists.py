@@ -1,6 +1,6 @@
-"""A pasted list of people: lines that somebody typed, a table from a spreadsheet, or the *To* line of an e-mail.
+"""Parsing of pasted member lists: typed lines, a table from a spreadsheet, or the *To* line of an email.
 
-The exports of two other tools are taken as they are: the memberships of Loomio, and the participants of OpenSlides.
+Loomio's membership export and OpenSlides' participant export are accepted unchanged.
 """
 
 from __future__ import annotations
@@ -26,58 +26,58 @@ from bot.rendering.role_labels import format_role
 MOST_LINES = 2000
 _LONGEST_LINE = 1000
 _LONGEST_TO = 64_000
-"""Characters of a line, and of one with many addresses."""
+"""The limit in characters for a line with several addresses."""
 _LONGEST = {"name": 100, "stakeholder": 100, "region": 60, "affiliation": 100, "until": 60}
-"""Characters of each value."""
+"""In characters, by column."""
 _IN_ORDER = ("name", "stakeholder", "role", "region", "affiliation", "until")
-"""What the values of a line mean where no heading says it."""
+"""The columns of a list without a heading."""
 _MAX_TITLE_LINES: Final = 3
 _SAMPLE_LINES: Final = 50
 _OPENSLIDES: Final = {"admin": "coordinator", "staff": "facilitator", "default": "observer"}
-"""Its usual groups. All others, such as its delegates, are members."""
+"""The roles for OpenSlides' default groups. People in any other group, such as delegates, become members."""
 _LOOMIO: Final = re.compile(r"(?i)group(?:.id)?.user(?:.id)?.user.name.user.email")
 _PASSWORDS: Final = re.compile(r"(?i)(?:default|initial).password")
 _BLANK: Final = " \t\r,;"
 _NO: Final = ("0", "false", "no")
 _YES: Final = ("1", "true", "yes")
 _EACH: Final = re.compile(rf".*?{ADDRESS.pattern}|.+$")
-"""The people in a value, where only blanks part them."""
+"""One person in a cell in which only spaces separate people."""
 _HAN: Final = re.compile(r"[\u3400-\u9fff]+")
 """Chinese names have the family name first, and no space."""
 _TO: Final = r"\s*\b(?:{to}|{at}|cc|{bcc})\s*:\s*"
 
 IsStakeholder = Callable[[str], bool]
-"""Whether the group has such a stakeholder group."""
+"""A test of whether the group has a stakeholder group of a given name."""
 
 
 @frozen
 class ListedPerson:
-    """What a pasted list says of somebody."""
+    """One person's details from a pasted list."""
 
     who: str
+    """A name or an @mention."""
     stakeholder: str = ""
     role: Role = Role.MEMBER
     region: str = ""
     affiliation: str = ""
     address: str = ""
-    """Their e-mail address."""
     language: str = ""
     until: str = ""
-    """The last day of their term, as it was written."""
+    """The last day of their term of office, unparsed."""
     inactive: str = ""
     """Why the table excludes them, such as "deactivated". Empty if it does not."""
 
 
 class PastedList:
-    """`lines` have their numbers, as an editor counts; without the heading and empty ones. In one line, `|` parts
-    them."""
+    """A pasted list of people, with or without a heading. In a single line, `|` separates the rows."""
 
     def __init__(self, pasted: str) -> None:
         self._pasted = pasted = pasted.removeprefix("\ufeff")
         rows = _of_loomio([*enumerate(pasted.split("\n" if "\n" in pasted else "|"), 1)])
         self.lines = [(number, line) for number, line in rows if line.strip(_BLANK)]
+        """The non-empty rows below the heading, each with its line number from 1."""
         self._separator = ""
-        """Of a table with a heading."""
+        """The cell separator of a table with a heading."""
         self._columns: tuple[str, ...] = ()
         self.unused: tuple[str, ...] = ()
         """The headings of the columns that are ignored."""
@@ -93,29 +93,37 @@ class PastedList:
 
     @property
     def is_table(self) -> bool:
-        """Whether it has a heading, or comes from a spreadsheet."""
+        """Whether the list has a heading or comes from a spreadsheet."""
         return bool(self._columns) or any("\t" in line for _, line in self.lines)
 
     def without_passwords(self) -> str:
-        """The list as it may be kept. OpenSlides exports first passwords."""
+        """Return the list with its password column blanked. OpenSlides exports initial passwords."""
         if "password" not in self._columns or not self.lines:
-            # A table that has lost its lines or its heading cannot be taken apart.
+            # Without its rows or heading, a table's passwords cannot be located.
             return "" if "password" in self._columns or _PASSWORDS.search(self._pasted) else self._pasted
-        at = self._columns.index("password")
-        kept = io.StringIO()
-        writer = csv.writer(kept, delimiter=self._separator, lineterminator="\n")
+        password_index = self._columns.index("password")
+        output = io.StringIO()
+        writer = csv.writer(output, delimiter=self._separator, lineterminator="\n")
         for _, line in self.lines:
             fields = _fields(line[:_LONGEST_TO], self._separator)
-            moved = max(0, len(fields) - len(self._columns))  # By a separator too many.
-            writer.writerow("" if at <= place <= at + moved else value for place, value in enumerate(fields))
-        return f"{self._heading}\n{kept.getvalue()}"
+            # A stray separator shifts the password to the right.
+            extra_cells = max(0, len(fields) - len(self._columns))
+            writer.writerow(
+                "" if password_index <= index <= password_index + extra_cells else value
+                for index, value in enumerate(fields)
+            )
+        return f"{self._heading}\n{output.getvalue()}"
 
     def people(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
-        """Who stands in a line: one person, or several with an e-mail address each. Raises CommandError."""
-        most = _LONGEST_LINE if line.count("@") < 2 else _LONGEST_TO
+        """Parse a row, which holds one person, or several with an email address each.
+
+        Raises:
+            CommandError: The row is too long, or has too many or invalid values.
+        """
+        max_length = _LONGEST_LINE if line.count("@") < 2 else _LONGEST_TO
         fields = (
             _fields(compile_localized(_TO).sub("", line, count=1), self._separator)
-            if len(line) <= most
+            if len(line) <= max_length
             else []
         )
         if not fields or max(map(len, fields)) > _LONGEST_LINE:
@@ -123,7 +131,9 @@ class PastedList:
         if self._columns:
             return [self._by_heading(fields, is_stakeholder)]
         # Outlook repeats the address as the display name: 'ana@example.org' <ana@example.org>.
-        return [*dict.fromkeys(_by_order(each, is_stakeholder) for each in _apart(fields, is_stakeholder))]
+        return [
+            *dict.fromkeys(_by_order(values, is_stakeholder) for values in _apart(fields, is_stakeholder))
+        ]
 
     def _by_heading(self, fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
         if any(fields[len(self._columns) :]):
@@ -135,12 +145,14 @@ class PastedList:
         name = name or values.get("nickname") or values.get("username", "")
         if inactive := self._find_exclusion(fields):
             return ListedPerson((name or address)[: _LONGEST["name"]], inactive=inactive)
-        groups = [each.strip() for each in values.get("groups", "").split(",") if each.strip()]
-        roles = [_OPENSLIDES.get(each.casefold(), "member") for each in groups]
+        groups = [group.strip() for group in values.get("groups", "").split(",") if group.strip()]
+        roles = [_OPENSLIDES.get(group.casefold(), "member") for group in groups]
         roles += ["coordinator"] if values.get("admin", "").casefold() in _YES else []
         values["role"] = values.get("role") or max(roles, key=lambda role: Role(role).rank, default="")
-        named = (each for each in groups if each.casefold() not in _OPENSLIDES and is_stakeholder(each))
-        values["stakeholder"] = values.get("stakeholder") or next(named, "")
+        stakeholders = (
+            group for group in groups if group.casefold() not in _OPENSLIDES and is_stakeholder(group)
+        )
+        values["stakeholder"] = values.get("stakeholder") or next(stakeholders, "")
         return _person(name, address, **{key: values.get(key, "") for key in (*_IN_ORDER[1:], "language")})
 
     def _find_exclusion(self, fields: Sequence[str]) -> str:
@@ -167,9 +179,11 @@ Rows = list[tuple[int, str]]
 
 
 def _of_loomio(rows: Rows) -> Rows:
-    """Loomio exports all of a group in one file, with a table for each kind of thing. Only that of memberships is kept,
-    without those in subgroups. Other lists stay as they are."""
-    first = next((at for at, (_, line) in enumerate(rows) if _LOOMIO.match(line)), None)
+    """Reduce a Loomio export to the memberships of its main group. Other lists are returned unchanged.
+
+    Loomio exports a group as one file, with a table for each type of entity.
+    """
+    first = next((index for index, (_, line) in enumerate(rows) if _LOOMIO.match(line)), None)
     if first is None:
         return rows
     heading, *table = takewhile(lambda row: row[1].strip(_BLANK), rows[first:])
@@ -178,39 +192,41 @@ def _of_loomio(rows: Rows) -> Rows:
 
 
 def _whole_rows(rows: Rows, separator: str) -> Rows:
-    """A value in quotes may have several lines, such as a comment."""
-    whole: Rows = []
+    """Join the lines of a row in which a quoted cell, such as a comment, contains line breaks."""
+    joined: Rows = []
     is_open = False
     for number, line in rows:
         if is_open:
-            whole[-1] = whole[-1][0], f"{whole[-1][1].rstrip()} {line}"
+            joined[-1] = joined[-1][0], f"{joined[-1][1].rstrip()} {line}"
         else:
-            whole.append((number, line))
-        so_far = whole[-1][1]
-        is_open = so_far.count('"') % 2 == 1 and f'{separator}"' in so_far and len(so_far) <= _LONGEST_LINE
-    return whole
+            joined.append((number, line))
+        row = joined[-1][1]
+        is_open = row.count('"') % 2 == 1 and f'{separator}"' in row and len(row) <= _LONGEST_LINE
+    return joined
 
 
 def _find_heading(rows: Rows) -> int | None:
-    """Return the index of the heading, which may stand below a title. None: the list has no heading."""
+    """Return the index of the heading, which may follow a title, or None if the list has none."""
     lines = [line for _, line in rows[:_SAMPLE_LINES]]
-    found = None
+    heading_index = None
     for index, line in enumerate(lines[: _MAX_TITLE_LINES + 1]):
         cells, *below = _split_rows(lines[index:])
         if "@" in line:
             break
-        known = sum(bool(find_column(cell)) for cell in cells)
+        known_count = sum(bool(find_column(cell)) for cell in cells)
         # A list without a heading may begin with somebody who has no address.
-        is_person = not known and any(map(_is_role_or_stakeholder, cells))
+        is_person = not known_count and any(map(_is_role_or_stakeholder, cells))
         if not is_person and is_heading(cells, below) and (index == 0 or len(cells) > 1):
-            found = index
-            if known > 1:
+            heading_index = index
+            if known_count > 1:
                 break
-    return found
+    return heading_index
 
 
 def _is_role_or_stakeholder(cell: str) -> bool:
-    return _is_role(cell) or any(fold_text(cell) in meanings(each.source) for each in OFFERED_STAKEHOLDERS)
+    return _is_role(cell) or any(
+        fold_text(cell) in meanings(stakeholder.source) for stakeholder in OFFERED_STAKEHOLDERS
+    )
 
 
 def _split_rows(lines: Sequence[str]) -> list[list[str]]:
@@ -220,35 +236,38 @@ def _split_rows(lines: Sequence[str]) -> list[list[str]]:
 
 
 def _separator_of(line: str) -> str:
-    """Tabs part the values of a line, else semicolons, else commas, also those of other scripts."""
-    return next((each for each in "\t;；؛,，、،" if each in line), ",")
+    """Return a line's cell separator: a tab, else a semicolon, else a comma, including those of other scripts."""
+    return next((separator for separator in "\t;；؛,，、،" if separator in line), ",")
 
 
 def _fields(line: str, separator: str = "") -> list[str]:
-    """Values may be in quotes, as in spreadsheets."""
-    read = csv.reader(
+    """Split a line into cells, which may be quoted as in CSV."""
+    rows = csv.reader(
         [line.strip("\r\n ")], delimiter=separator or _separator_of(line), skipinitialspace=True
     )
-    return [field.strip() for field in next(read, [""])] or [""]
+    return [field.strip() for field in next(rows, [""])] or [""]
 
 
 def _parted(field: str) -> tuple[str, str]:
-    """Name and e-mail address: "Kaja Petersen <kaja@pano.example>". "Petersen, Kaja" is turned round. Raises
-    CommandError."""
-    found = ADDRESS.search(field)
-    if found is None:
+    """Split "Kaja Petersen <kaja@pano.example>" into name and address. "Petersen, Kaja" is reordered.
+
+    Raises:
+        CommandError: The address is malformed.
+    """
+    match = ADDRESS.search(field)
+    if match is None:
         return field, ""
     try:
-        address = mail_address(found[1])
-    except ValueError as odd:
-        raise CommandError(Text("{address} is no e-mail address.", address=found[1])) from odd
-    name = (field[: found.start()] + field[found.end() :]).strip(f" (){QUOTES}")
+        address = mail_address(match[1])
+    except ValueError as error:
+        raise CommandError(Text("{address} is no e-mail address.", address=match[1])) from error
+    name = (field[: match.start()] + field[match.end() :]).strip(f" (){QUOTES}")
     last, comma, first = name.partition(",")
     return f"{first.strip()} {last}" if comma else name, address
 
 
 def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequence[str]]:
-    """The values of each person. Several people in one line have an address each, and nothing behind it."""
+    """Group the cells of a row by person. Several people in one row must each end with an address."""
     if sum(field.count("@") for field in fields) < 2:
         return [fields]
     pieces = [piece[0].strip() for field in fields for piece in _EACH.finditer(field)]
@@ -260,22 +279,23 @@ def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequenc
             start = end
     if len(people) < 2:
         return [fields]
-    if any(pieces[start:]) or any(len(each) > 2 or is_stakeholder(each[0]) for each in people):
+    if any(pieces[start:]) or any(len(values) > 2 or is_stakeholder(values[0]) for values in people):
         raise CommandError(Text("Each person needs a line, or a {bar} before the next.", bar=Code("|")))
     return people
 
 
 def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
-    """Name or @mention, stakeholder group, role, region, organisation, until: all but the name may be left out. An
-    e-mail address stands anywhere."""
-    place = next((at for at, field in enumerate(fields) if "@" in field and ADDRESS.search(field)), None)
+    """Parse cells in the order of `_DEFAULT_COLUMNS`. Only the name is required, and an address may be anywhere."""
+    email_index = next(
+        (index for index, field in enumerate(fields) if "@" in field and ADDRESS.search(field)), None
+    )
     values, address = [*fields], ""
-    if place is not None:
-        name, address = _parted(values.pop(place))
-        if name and place == 1:  # "Petersen, Kaja <kaja@pano.example>"
+    if email_index is not None:
+        name, address = _parted(values.pop(email_index))
+        if name and email_index == 1:  # "Petersen, Kaja <kaja@pano.example>"
             values[0] = f"{name} {values[0]}"
-        elif name or (place == 0 and (not values or not values[0] or is_stakeholder(values[0]))):
-            values.insert(place, name)
+        elif name or (email_index == 0 and (not values or not values[0] or is_stakeholder(values[0]))):
+            values.insert(email_index, name)
     if len(values) > len(_IN_ORDER):
         raise CommandError(Text("There are more than {most} values.", most=len(_IN_ORDER)))
     name, *others = values
@@ -285,7 +305,11 @@ def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPer
 
 
 def _person(name: str, address: str, *, role: str = "", language: str = "", **values: str) -> ListedPerson:
-    """Who has only an address is called like it. Raises CommandError."""
+    """Validate a person's values. A missing name is derived from the email address.
+
+    Raises:
+        CommandError: There is no name, a value is too long, or the role is unknown.
+    """
     name = name or " ".join(re.split(r"[._]+", address.partition("@")[0])).title()
     if not name:
         raise CommandError(Text("There is no name."))
@@ -307,30 +331,32 @@ def _is_role(typed: str) -> bool:
 
 
 def _role(typed: str) -> Role:
-    """By its name in any of our languages, or what else people call it."""
-    called = typed.casefold() or Role.MEMBER.value
+    """Parse a role's name in any supported language, or one of its aliases. The default is member."""
+    name = typed.casefold() or Role.MEMBER.value
     for role in Role:
-        if matches_text(called, format_role(role).source):
+        if matches_text(name, format_role(role).source):
             return role
-    for each in (called, *to_english_keywords(called)):
-        if each in ROLE_WORDS or each in {*Role}:
-            return ROLE_WORDS.get(each) or Role(each)
+    for word in (name, *to_english_keywords(name)):
+        if word in ROLE_WORDS or word in {*Role}:
+            return ROLE_WORDS.get(word) or Role(word)
     roles = join_and(*map(format_role, Role))
     raise CommandError(Text("There is no role “{role}”, only {roles}.", role=typed, roles=roles))
 
 
 def without_passwords(pasted: str) -> str:
-    """What a draft may keep of a pasted list."""
+    """Return a pasted list without passwords, so that it can be stored in a draft."""
     return PastedList(pasted).without_passwords()
 
 
 def stakeholders_in(pasted: str) -> list[str]:
-    """The stakeholder groups of those who are invited, each once: a group that begins with this list has them."""
-    usual = {called for each in OFFERED_STAKEHOLDERS for called in meanings(each.source)}
-    listed, named = PastedList(pasted), dict[str, str]()
-    for _, line in listed.lines:
-        with suppress(CommandError):  # Somebody is told of it when people are invited.
-            for person in listed.people(line, lambda name: fold_text(name) in usual):
+    """List the distinct stakeholder groups of the people with an email address, for creating a group."""
+    offered = {
+        translation for stakeholder in OFFERED_STAKEHOLDERS for translation in meanings(stakeholder.source)
+    }
+    member_list, stakeholders = PastedList(pasted), dict[str, str]()
+    for _, line in member_list.lines:
+        with suppress(CommandError):  # Invalid rows are reported when the invitations are sent.
+            for person in member_list.people(line, lambda name: fold_text(name) in offered):
                 if person.address and person.stakeholder:
-                    named.setdefault(fold_text(person.stakeholder), person.stakeholder)
-    return [*named.values()]
+                    stakeholders.setdefault(fold_text(person.stakeholder), person.stakeholder)
+    return [*stakeholders.values()]

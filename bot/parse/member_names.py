@@ -1,4 +1,4 @@
-"""What people read where a name that they typed means nobody, or several members. Only a chat has mentions."""
+"""Error messages for a name that matches no member or several. Only chat platforms can suggest a mention."""
 
 from __future__ import annotations
 
@@ -14,13 +14,17 @@ _SHOWN: Final = 5
 
 
 def several_called(ctx: CommandContext[Any], typed: str, found: Sequence[NamedRow]) -> LazyText:
-    """Members read whom they can mean. Two may have the same name, so each has a number."""
+    """Explain that a name matches several people.
+
+    Without mentions, a member is shown the candidates with their participant numbers, because names may be
+    identical.
+    """
     if ctx.tx.capabilities.get(ctx.request.channel).has_mentions or ctx.membership_or_none is None:
         return Text("Several people are called “{typed}”. Mention the one you mean with @.", typed=typed)
     people = []
-    for each in found[:_SHOWN]:
-        note = join_commas([each.name, *filter(None, [each.stakeholder])])
-        people.append(Text("{name} ({note})", name=Code(f"#{each.number}"), note=note))
+    for candidate in found[:_SHOWN]:
+        note = join_commas([candidate.name, *filter(None, [candidate.stakeholder])])
+        people.append(Text("{name} ({note})", name=Code(f"#{candidate.number}"), note=note))
     return Text(
         "Several people are called “{typed}”. Write the number of the one you mean: {people}",
         typed=typed,
@@ -29,7 +33,13 @@ def several_called(ctx: CommandContext[Any], typed: str, found: Sequence[NamedRo
 
 
 def nobody_called(ctx: CommandContext[Any], typed: str, *, adds: bool = False) -> LazyText:
-    """`adds`: the command takes people who are no members yet."""
+    """Explain that a name matches nobody, and how to refer to the person instead.
+
+    Args:
+        ctx: The command context.
+        text: The name as it was typed.
+        accepts_new_members: Whether the command accepts people who are not members yet.
+    """
     if not ctx.tx.capabilities.get(ctx.request.channel).has_mentions:
         return Text(
             "I know nobody called “{typed}” here. Write the name as it stands under Members.", typed=typed

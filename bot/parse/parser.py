@@ -192,10 +192,10 @@ def unpack_menu_choice(request: Request) -> Request:
         CommandError: The choice is not a valid button payload.
     """
     try:
-        path, given = payloads.decode_payload(request.given.get(PICKED, ""))
+        path, arguments = payloads.decode_payload(request.given.get(PICKED, ""))
     except ValueError as error:
         raise unknown_command_error(PICK) from error
-    return replace(request, path=path, given=given)
+    return replace(request, path=path, given=arguments)
 
 
 def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:

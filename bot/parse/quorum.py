@@ -1,6 +1,6 @@
-"""How many must vote for a decision, as a term of a group's rules, and the one field that asks for it.
+"""The command parameter and the form fields with which a group chooses its quorum rule.
 
-`commands/polls/rules/quorum.py` makes a number of it.
+`commands.polls.rules.quorum` converts the rule to a number of voters.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from bot.models.interactions import FieldType, FormField, Suggestion
 USUAL: Final = QuorumRule(Fraction(1, 2), timedelta(days=3))
 HALF: Final = QuorumRule(Fraction(1, 2))
 ANOTHER: Final = QuorumRule(Fraction(1, 2), USUAL.after, few=-1)
-"""Somebody chose **Another number**. A second window asks which."""
+"""The placeholder for the choice **Another number**. A second form asks for the number."""
 MOST: Final = 99_999
 
 QUESTION: Final = Text("How many must vote?")
@@ -32,18 +32,18 @@ _CHOICES: Final = {
 
 
 def _read(given: str) -> QuorumRule:
-    for value, (label, turnout) in _CHOICES.items():
+    for value, (label, rule) in _CHOICES.items():
         if given.casefold() == value or matches_text(given, label.source):
-            return turnout
+            return rule
     if not given.isdecimal() or not MIN_VOTERS <= int(given) <= MOST:
         raise ValueError(given)
     return QuorumRule(USUAL.share, USUAL.after, int(given))
 
 
 def typed(turnout: QuorumRule) -> str:
-    """What one types for it."""
+    """Format a quorum rule as a user would type it: the name of a choice, or a number."""
     return next(
-        (value for value, (_, each) in _CHOICES.items() if each == turnout), str(turnout.few or "usual")
+        (value for value, (_, choice) in _CHOICES.items() if choice == turnout), str(turnout.few or "usual")
     )
 
 
@@ -57,23 +57,33 @@ PARAMETER: Final = CustomParam(
 
 
 def menu(chosen: QuorumRule | None, usual: int | None = None) -> FormField:
-    """The field for a parameter `turnout`. `usual`: the usual number for this group, where its size is known."""
+    """Build the quorum menu for a parameter called `turnout`.
+
+    Args:
+        current: The rule to preselect, or None for the default.
+        default_count: The default quorum for this group, if its size is known.
+    """
     labels: dict[str, LazyText] = {value: label for value, (label, _) in _CHOICES.items()}
     if usual is not None:
         labels["usual"] = Text("The usual number: {n}", n=usual)
-    now = typed(chosen or USUAL)
-    value = now if now in _CHOICES else "another"
-    choices = tuple(Suggestion(*each) for each in labels.items())
+    argument = typed(chosen or USUAL)
+    value = argument if argument in _CHOICES else "another"
+    choices = tuple(Suggestion(*choice) for choice in labels.items())
     return FormField("turnout", QUESTION, FieldType.MENU, required=True, value=value, choices=choices)
 
 
 def number_field(given: str = "", now: QuorumRule | None = None) -> FormField:
-    """Its second window. `given`: what somebody wrote there before. `now`: what the group has."""
+    """Build the field that asks for a custom quorum.
+
+    Args:
+        text: What the user entered before.
+        current: The group's rule, which supplies the initial value after **Another number**.
+    """
     if given == "another":
         given = str(now.few) if now and now.few else ""
     return FormField("turnout", QUESTION, required=True, hint=_NUMBER, value=given, most=40)
 
 
 def asks_for_number(given: str) -> bool:
-    """Whether a window needs `number_field` for what was given: the menu cannot show it."""
+    """Return whether an argument needs the number field, because the menu cannot show it."""
     return bool(given) and (given == "another" or given not in _CHOICES)

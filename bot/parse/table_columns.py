@@ -81,12 +81,12 @@ def is_heading(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
     labels = [cell for cell in cells if cell]
     if not labels or any("@" in label for label in labels):
         return False
-    known = sum(bool(find_column(label)) for label in labels)
-    if known > 1 or known == len(cells):
+    known_count = sum(bool(find_column(label)) for label in labels)
+    if known_count > 1 or known_count == len(cells):
         return True
-    filled = (_count_addresses(below, index) for index, cell in enumerate(cells) if cell)
-    most = max(filled) if len(labels) > 1 else 0
-    return 2 * most > len(below) if known else most == len(below) > 1
+    address_counts = (_count_addresses(below, index) for index, cell in enumerate(cells) if cell)
+    address_count = max(address_counts) if len(labels) > 1 else 0
+    return 2 * address_count > len(below) if known_count else address_count == len(below) > 1
 
 
 def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> tuple[str, ...]:
@@ -111,4 +111,4 @@ def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> t
 def _count_addresses(rows: Sequence[Sequence[str]], index: int) -> int:
     """Count different addresses, so that a column such as "Invited by" is not taken for the members' own."""
     cells = (row[index] for row in rows if index < len(row) and "@" in row[index])
-    return len({found[1].casefold() for cell in cells if (found := ADDRESS.search(cell))})
+    return len({match[1].casefold() for cell in cells if (match := ADDRESS.search(cell))})

@@ -1,4 +1,4 @@
-"""Links that people type."""
+"""Validation of URLs that users enter."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from bot.i18n import Code, Text
 
 
 def is_public_url(link: str) -> bool:
-    """Whether it is an address on the web that everybody can open."""
+    """Return whether a link is an HTTP or HTTPS URL with a host and without whitespace."""
     try:
         parts = urlsplit(link)
     except ValueError:
@@ -17,4 +17,5 @@ def is_public_url(link: str) -> bool:
 
 
 def invalid_url_text() -> Text:
+    """Return the error message for a link that is not an HTTP or HTTPS URL."""
     return Text("A link starts with {secure} or {plain}.", secure=Code("https://"), plain=Code("http://"))

@@ -1,0 +1,1 @@
+"""Rendering of localised text and blocks as plain text, JSON and iCalendar."""

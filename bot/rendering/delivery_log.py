@@ -36,7 +36,7 @@ REASONS: Final[Mapping[Reason, Text]] = {
 
 
 def render_no_email(names: Sequence[str]) -> tuple[Block, ...]:
-    """Say which members without a chat will not hear of something, but not which reason applies to whom."""
+    """Render a footnote that names the members who will not be emailed, without individual reasons."""
     if not names:
         return ()
     text = Text(

@@ -1,46 +1,49 @@
-"""Writing words for one reader: the translation first, then each argument by the platform's markup.
+"""Formatting of a message for one recipient: it is translated, and the platform's markup renders each argument.
 
-What people typed never formats and never pings. It is cleaned, escaped by the platform, and isolated where it
-runs the other way.
+User input can never add formatting or ping anyone. It is sanitised, escaped by the markup, and isolated if
+its writing direction differs from the sentence's.
 """
 
 from __future__ import annotations
-
 import logging
 import re
 import unicodedata
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from datetime import UTC
+from datetime import datetime
+from datetime import timedelta
 from fractions import Fraction
-from functools import cache, lru_cache
-from typing import Protocol, assert_never
-
-from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.dates.timezones import get_city_name, get_timezone
+from functools import cache
+from functools import lru_cache
+from typing import Protocol
+from typing import assert_never
+from bot.addresses import AccountRef
+from bot.addresses import ChannelRef
+from bot.addresses import MessageRef
+from bot.dates.timezones import get_city_name
+from bot.dates.timezones import get_timezone
 from bot.frozen import frozen
-from bot.i18n import (
-    Bold,
-    Code,
-    Deadline,
-    DueDate,
-    LazyText,
-    Link,
-    LongDate,
-    Plural,
-    Quoted,
-    RelativeTime,
-    ShortDate,
-    ShortDateTime,
-    ShortDay,
-    StakeholderName,
-    Text,
-    TextArg,
-    TextList,
-    TimezoneCity,
-    catalog,
-    source_of,
-)
+from bot.i18n import Bold
+from bot.i18n import Code
+from bot.i18n import Deadline
+from bot.i18n import DueDate
+from bot.i18n import LazyText
+from bot.i18n import Link
+from bot.i18n import LongDate
+from bot.i18n import Plural
+from bot.i18n import Quoted
+from bot.i18n import RelativeTime
+from bot.i18n import ShortDate
+from bot.i18n import ShortDateTime
+from bot.i18n import ShortDay
+from bot.i18n import StakeholderName
+from bot.i18n import Text
+from bot.i18n import TextArg
+from bot.i18n import TextList
+from bot.i18n import TimezoneCity
+from bot.i18n import catalog
+from bot.i18n import source_of
 from bot.i18n.translated import in_language
 from bot.models.interactions import UserLocale
 from bot.models.members import OFFERED_STAKEHOLDERS
@@ -53,14 +56,14 @@ _PLACEHOLDER = re.compile(r"\{([A-Za-z_]\w*)\}")
 _ISOLATE, _END_OF_ISOLATE = "\u2068", "\u2069"
 _RIGHT_TO_LEFT = frozenset(("R", "AL", "AN"))
 _AS_TYPED = dict.fromkeys("⟦〚⟬〘〖⦃⦅｟⦇⦋⦍⦏⁅⹕⹗", "[") | dict.fromkeys("⟧〛⟭〙〗⦄⦆｠⦈⦌⦎⦐⁆⹖⹘", "]")
-"""The first brackets are ours (`phrases.with_badge`). Who types them, or others that look so, gets plain ones."""
+"""Plain replacements for the brackets reserved for badges (`phrases.with_badge`), and for their lookalikes."""
 _DISTURBING = re.compile(
     f"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u206f\ud800-\udfff{''.join(_AS_TYPED)}]"
 )
 _NEW_LINES = frozenset("\r\x0b\x0c\x85\u2028\u2029")
 _UNKNOWN = "\ufffd"
 _NUMBERED = re.compile(r"[A-Z0-9]{6,}", re.ASCII)
-"""The id of a channel. Nobody knows these by heart."""
+"""A platform's channel id, which means nothing to a user."""
 _QUOTED_OR_PARAMETER = re.compile(
     r'"(?:[^"\\]|\\.)*"|[“„«][^”“»]*[”“»]|(?P<name>(?<![^\s\[])[a-z_]+:(?!/))', re.DOTALL
 )
@@ -68,82 +71,92 @@ _QUOTED_OR_PARAMETER = re.compile(
 _PRIVATELY = Text("a private conversation")
 _ENDS = (".", "?", "!")
 _WITHOUT_BLANKS = frozenset(("zh", "ja"))
-"""Languages with no blank between sentences."""
+"""Languages that put no space between sentences."""
 _OWN_END = (RelativeTime, ShortDateTime, DueDate, ShortDay, Text)
-"""Arguments that may end with a full stop of their own."""
+"""Argument types whose output may already end with a full stop."""
 
 
 class Markup(Protocol):
-    """How one platform writes the parts of a sentence. Every result is ready to be sent."""
+    """A platform's way of rendering the parts of a message. Every result is safe to send as it is."""
 
     def words(self, text: str, reader: UserLocale) -> str:
-        """Words, numbers and punctuation of our own."""
+        """Render the bot's own words, numbers and punctuation."""
         ...
 
     def typed(self, text: str) -> str:
-        """What a person typed, already without control characters; new lines and tabs are left. It
-        must come out exactly: no formatting, no link that hides its address, no ping."""
+        """Render user input exactly as written, without formatting, disguised links or pings.
+
+        The text has already been sanitised, but may contain line breaks and tabs.
+        """
         ...
 
     def code(self, text: str, reader: UserLocale) -> str:
-        """Something to type, or a short id."""
+        """Render a command or a short id."""
         ...
 
     def bold(self, written: str) -> str:
-        """Sets off what is written already."""
+        """Emphasise text that has already been rendered."""
         ...
 
     def link(self, written: str, to: MessageRef | str) -> str:
-        """What is written already, and leads to a message on this platform, or to a URL."""
+        """Link already rendered text to a message on this platform, or to a URL."""
         ...
 
     def mention(self, account: AccountRef) -> str:
-        """A mention that pings, where the account is on this platform."""
+        """Render a mention, which pings if the account is on this platform."""
         ...
 
     def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
-        """A mention of a channel that can be followed, where it is on this platform."""
+        """Render a reference to a channel, which is a link if the channel is on this platform."""
         ...
 
-    def moment(self, at: datetime, reader: UserLocale) -> str: ...
+    def moment(self, at: datetime, reader: UserLocale) -> str:
+        """Render a full date and time in the recipient's time zone."""
 
     def day(self, at: datetime, reader: UserLocale) -> str:
-        """The calendar day of a moment in the reader's zone."""
+        """Render the full date of an instant in the recipient's time zone."""
         ...
 
     def date(self, date: ShortDate, reader: UserLocale) -> str:
-        """As short as it can be."""
+        """Render a short date argument as compactly as the platform allows."""
         ...
 
 
 @frozen
 class PlainMarkup:
-    """No markup at all: for terminals and notifications."""
+    """The markup for unformatted text, used in terminals and notifications."""
 
     named: Callable[[AccountRef], str] | None = None
-    """Gives the name of an account where its address is not what people call it."""
+    """A function that returns an account's display name, for platforms whose user ids are not names."""
     distances: bool = False
-    """Says how far away a moment is: for what is read when it is written, and not later on a button."""
+    """Whether to add relative times. They suit text that is read at once, but would go stale on a button."""
 
     def words(self, text: str, reader: UserLocale) -> str:
+        """Return the text unchanged."""
         return text
 
     def typed(self, text: str) -> str:
+        """Return the text unchanged, because plain text needs no escaping."""
         return text
 
     def code(self, text: str, reader: UserLocale) -> str:
+        """Return the command or short id unchanged."""
         return text
 
     def bold(self, written: str) -> str:
+        """Return the text without emphasis."""
         return written
 
     def link(self, written: str, to: MessageRef | str) -> str:
+        """Return the link's text without its target."""
         return written
 
     def mention(self, account: AccountRef) -> str:
+        """Render an account as "@name"."""
         return f"@{sanitize(self.named(account) if self.named else account.user)}"
 
     def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+        """Render a channel as "#name", or describe it if it is private or only has an opaque id."""
         if channel.is_private:
             return format_text(_PRIVATELY, reader, self)
         if _NUMBERED.fullmatch(channel.channel):
@@ -153,49 +166,59 @@ class PlainMarkup:
         return f"#{sanitize(channel.channel)}"
 
     def moment(self, at: datetime, reader: UserLocale) -> str:
+        """Render a full date and time, followed by the city or offset of the time zone."""
         return spelt(at, reader)
 
     def day(self, at: datetime, reader: UserLocale) -> str:
+        """Render a date with its weekday and year."""
         return catalog.day(on_clock(at, reader)[0], reader.language)
 
     def date(self, date: ShortDate, reader: UserLocale) -> str:
-        distance = away(date, reader) if self.distances else ""
-        if not distance:
+        """Render a short date, followed by the relative time in brackets if `show_relative` is set."""
+        relative = away(date, reader) if self.distances else ""
+        if not relative:
             return format_short_date(date, reader)
         return format_short_date(date, reader) + (
-            f"（{distance}）" if reader.language[:2] in _WITHOUT_BLANKS else f" ({distance})"
+            f"（{relative}）" if reader.language[:2] in _WITHOUT_BLANKS else f" ({relative})"
         )
 
 
 _PLAIN = PlainMarkup()
 _CLOSED = re.compile(r"(</\w+>)+$")
-"""What a page puts behind a date."""
+"""The closing HTML tags that follow a date on a web page."""
 
 
 def format_text(words: LazyText, reader: UserLocale, markup: Markup) -> str:
-    """The message in the reader's language. Raises ValueError when an argument is missing that the
-    text names: a mistake in our code, never in a translation."""
+    """Translate a message into the recipient's language and render it with a markup.
+
+    Raises:
+        ValueError: The template names an argument that was not given. This is always a programming error,
+            and never caused by a translation.
+    """
     if isinstance(words, Text) and reader.language == catalog.SOURCE_LANGUAGE:
         before, rest = _pieces(words.source)
     else:
         before, rest = _pieces(_template(words, reader.language))
-    written, args = markup.words(before, reader) if before else "", words.args
+    rendered, args = markup.words(before, reader) if before else "", words.args
     for name, after in rest:
         if name not in args:
             raise ValueError(f"no argument {name!r} for {source_of(words)!r}")
         arg = args[name]
-        written += _argument(arg, reader, markup)
+        rendered += _argument(arg, reader, markup)
         if after:
-            if after[0] == "." and isinstance(arg, _OWN_END) and _CLOSED.sub("", written).endswith(_ENDS):
-                after = after[1:]  # "8 déc." ends the sentence, and so does a question.
-            if after[:1] == " " and _is_row(written[-1:], after[1:2], reader):
+            if after[0] == "." and isinstance(arg, _OWN_END) and _CLOSED.sub("", rendered).endswith(_ENDS):
+                after = after[1:]  # "8 déc." or a question already ends the sentence.
+            if after[:1] == " " and _is_row(rendered[-1:], after[1:2], reader):
                 after = after[1:]
-            written += markup.words(after, reader)
-    return written
+            rendered += markup.words(after, reader)
+    return rendered
 
 
 def _is_row(last: str, first: str, reader: UserLocale) -> bool:
-    """Whether two wide signs meet, or one that ends a sentence is last. `周五 23:59` keeps its blank."""
+    """Return whether to drop a space between wide characters, or after wide punctuation.
+
+    The space in `周五 23:59` is kept.
+    """
     is_wide = last > FIRST_WIDE and (first > FIRST_WIDE or not last.isalnum())
     return is_wide and reader.language[:2] in _WITHOUT_BLANKS
 
@@ -203,8 +226,8 @@ def _is_row(last: str, first: str, reader: UserLocale) -> bool:
 def _argument(arg: TextArg, reader: UserLocale, markup: Markup) -> str:
     match arg:
         case str():
-            typed = sanitize(arg if type(arg) is str else in_language(arg, reader.reads, reader.language))
-            return _isolated(typed, markup.typed(typed), reader)
+            text = sanitize(arg if type(arg) is str else in_language(arg, reader.reads, reader.language))
+            return _isolated(text, markup.typed(text), reader)
         case int():
             return markup.words(catalog.number(arg, reader.language), reader)
         case Text() | Plural():
@@ -229,8 +252,8 @@ def _argument(arg: TextArg, reader: UserLocale, markup: Markup) -> str:
         case Deadline():
             return _deadline(arg.at, reader, markup)
         case TimezoneCity():
-            place = city(arg.zone, reader)
-            return _isolated(place, markup.typed(place), reader)
+            city_name = city(arg.zone, reader)
+            return _isolated(city_name, markup.typed(city_name), reader)
         case StakeholderName():
             name = sanitize(_usual_name(arg.name, reader.language))
             return _isolated(name, markup.typed(name), reader)
@@ -243,29 +266,32 @@ def _argument(arg: TextArg, reader: UserLocale, markup: Markup) -> str:
         case TextList():
             items = [_argument(item, reader, markup) for item in arg.items]
             return catalog.joined(items, reader.language, alternatives=arg.alternatives)
-        case Fraction():  # The last one: what is no `Fraction` is slow to tell.
+        case Fraction():  # Checked last, because `isinstance` is slow for `Fraction`.
             return markup.words(catalog.number(arg, reader.language), reader)
         case _:
             assert_never(arg)
 
 
 def _usual_name(name: str, language: str) -> str:
-    """As it was typed, unless the reader's language has another word for it."""
+    """Translate the name of a standard stakeholder group, and return any other name unchanged."""
     source = _usual_names().get(catalog.fold_text(name))
-    if source is None or catalog.fold_text(name) == catalog.fold_text(
-        ours := catalog.translate(source, language)
-    ):
+    if source is None:
         return name
-    return ours if name[:1].isupper() else ours[:1].lower() + ours[1:]
+    translated = catalog.translate(source, language)
+    if catalog.fold_text(name) == catalog.fold_text(translated):
+        return name
+    return translated if name[:1].isupper() else translated[:1].lower() + translated[1:]
 
 
 @cache
 def _usual_names() -> dict[str, str]:
-    """The English text for each name, in any of our languages."""
-    every = [
-        (each.source, language) for each in OFFERED_STAKEHOLDERS for language in catalog.list_languages()
+    """Map the standard stakeholder group names of all languages to their English source text."""
+    pairs = [
+        (stakeholder.source, language)
+        for stakeholder in OFFERED_STAKEHOLDERS
+        for language in catalog.list_languages()
     ]
-    return {catalog.fold_text(catalog.translate(source, language)): source for source, language in every}
+    return {catalog.fold_text(catalog.translate(source, language)): source for source, language in pairs}
 
 
 def translate_parameters(line: str, language: str) -> str:
@@ -280,28 +306,30 @@ def translate_parameters(line: str, language: str) -> str:
     )
 
 
-# Moments
+# Dates and times
 
 
 def spelt(at: datetime, reader: UserLocale) -> str:
-    """A moment spelt out, on the reader's clock: "Tuesday 1 December 2026, 15:00 in Paris"."""
+    """Format an instant in the recipient's time zone: "Tuesday 1 December 2026, 15:00 in Paris"."""
     local = on_clock(at, reader)[0]
     text = Text("{day}, {time}", day=catalog.day(local, reader.language), time=f"{local:%H:%M}")
     return _with_place(format_text(text, reader, _PLAIN), at, reader)
 
 
 def _with_place(moment: str, at: datetime, reader: UserLocale) -> str:
-    """In the hour that autumn repeats, the offset tells which of the two it is."""
-    local, zone = on_clock(at, reader)
-    if zone.startswith("UTC"):
-        return f"{moment} {zone}"
-    text = format_text(Text("{moment} in {place}", moment=moment, place=TimezoneCity(zone)), reader, _PLAIN)
+    """Append the city or offset of the time zone, and both in the hour that daylight saving repeats."""
+    local, timezone = on_clock(at, reader)
+    if timezone.startswith("UTC"):
+        return f"{moment} {timezone}"
+    text = format_text(
+        Text("{moment} in {place}", moment=moment, place=TimezoneCity(timezone)), reader, _PLAIN
+    )
     is_repeated = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
     return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated else text
 
 
 def format_short_date(date: ShortDate, reader: UserLocale) -> str:
-    """As "Tue 8 Dec, 12:00", and a whole day as "Tue 8 Dec". With the year, unless it is the present one."""
+    """Format a date as "Tue 8 Dec, 12:00" or "Tue 8 Dec", adding the year unless it is the current one."""
     local = day_of(date, reader) if isinstance(date, DueDate | ShortDay) else on_clock(date.at, reader)[0]
     this_year = reader.now is not None and on_clock(reader.now, reader)[0].year == local.year
     day = catalog.short_day(local, reader.language, year=not this_year)
@@ -314,21 +342,26 @@ def format_short_date(date: ShortDate, reader: UserLocale) -> str:
 
 
 def format_date_with_city(date: ShortDate, reader: UserLocale) -> str:
-    """With the place whose clock it is, outside chats and in notifications: "Tue 15 Dec, 18:00 in Accra"."""
+    """Format a short date, adding the time zone's city to a time: "Tue 15 Dec, 18:00 in Accra".
+
+    This form is used in notifications and outside chat platforms.
+    """
     text = format_short_date(date, reader)
     return text if isinstance(date, DueDate | ShortDay) else _with_place(text, date.at, reader)
 
 
 def city(zone: str, reader: UserLocale) -> str:
-    """The place of a zone, or its offset."""
+    """Return the city of a time zone in the recipient's language, or its offset if it has no city."""
     if "/" not in zone or catalog.negotiate_language(reader.language) == catalog.SOURCE_LANGUAGE:
         return get_city_name(zone)
     return catalog.city(zone, reader.language)
 
 
 def away(date: ShortDate, reader: UserLocale) -> str:
-    """How far away it is: "in 7 days", "today". Empty for dates that are not shown so, or if the present is not
-    known."""
+    """Format how far a date is from now: "in 7 days", "today".
+
+    Returns "" for date types that are never shown as relative, or if the locale has no current time.
+    """
     if reader.now is None or isinstance(date, ShortDateTime | ShortDay):
         return ""
     if isinstance(date, RelativeTime):
@@ -341,26 +374,30 @@ def away(date: ShortDate, reader: UserLocale) -> str:
 
 
 def day_of(date: DueDate | ShortDay, reader: UserLocale) -> datetime:
-    """On the clock by which the day is meant."""
+    """Convert a date argument to its own time zone, or to the recipient's if it has none."""
     return on_clock(date.at, replace(reader, zone=date.zone) if date.zone else reader)[0]
 
 
 def _deadline(at: datetime, reader: UserLocale, markup: Markup) -> str:
-    """The moment, and behind it the same in UTC, if it is not in UTC already."""
-    moment = markup.moment(at, reader)
-    if on_clock(at, reader)[1] == "UTC" and "UTC" in moment:
-        return moment
-    return moment + markup.words(f" ({at.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", reader)
+    """Render an instant in local time, followed by UTC unless it is already shown in UTC."""
+    rendered = markup.moment(at, reader)
+    if on_clock(at, reader)[1] == "UTC" and "UTC" in rendered:
+        return rendered
+    return rendered + markup.words(f" ({at.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", reader)
 
 
 def on_clock(at: datetime, reader: UserLocale) -> tuple[datetime, str]:
-    """The moment on the reader's clock, and the name of that clock."""
+    """Return an instant in the recipient's time zone, with that zone's name. An unknown zone gives UTC.
+
+    Raises:
+        ValueError: The datetime is naive.
+    """
     if at.tzinfo is None:
         raise ValueError(f"a moment without a zone: {at}")
     try:
         local = at.astimezone(get_timezone(reader.zone))
     except (KeyError, ValueError):
-        # Zones are renamed and removed now and then; the moment itself is still right.
+        # Time zones are occasionally renamed or removed. The instant is still correct in UTC.
         log.warning("there is no zone %r", reader.zone, extra={"action": "unknown_zone"})
         return at.astimezone(UTC), "UTC"
     return local, f"UTC{reader.zone}" if reader.zone[:1] in ("+", "-") else reader.zone
@@ -373,17 +410,19 @@ def _distance(delta: timedelta, reader: UserLocale) -> str:
 
 
 _COUNTED_IN_DAYS = timedelta(days=3)
-"""From there on people count by the calendar: Tuesday morning to Tuesday evening is 7 days, not 8."""
+"""The distance from which calendar days are counted: Tuesday morning to the next Tuesday evening is 7 days, not 8."""
 _NOW = Text("now")
 _TODAY = Text("today")
 
 
-# What people typed
+# User input
 
 
 def sanitize(typed: str) -> str:
-    """What a person typed, without control characters, our own brackets, and marks that turn the direction of
-    reading. Tabs and new lines, joiners and direction marks of single letters stay."""
+    """Replace or remove control characters, badge brackets and bidirectional overrides in user input.
+
+    Tabs, line breaks, joiners and single-character direction marks are kept.
+    """
     if not _DISTURBING.search(typed):
         return typed
     return _DISTURBING.sub(_harmless, typed.replace("\r\n", "\n"))
@@ -404,8 +443,10 @@ def _harmless(match: re.Match[str]) -> str:
 
 
 def _isolated(raw: str, written: str, reader: UserLocale) -> str:
-    """`written`, set off from the sentence when `raw` has letters of the other direction. An isolate
-    ends with its line, so each line has its own."""
+    """Wrap rendered text in Unicode isolates if `raw` has letters of the opposite writing direction.
+
+    An isolate ends at a line break, so each line is wrapped separately.
+    """
     if reader.language == catalog.SOURCE_LANGUAGE and raw.isascii():
         return written
     if not _runs_against(raw, catalog.get_text_direction(catalog.negotiate_language(reader.language))):
@@ -425,13 +466,15 @@ def _runs_against(text: str, direction: str) -> bool:
 
 
 def placeholders(source: str) -> frozenset[str]:
-    """The arguments that a text names."""
+    """Return the names of the placeholders in a template."""
     return frozenset(_PLACEHOLDER.findall(source))
 
 
 def same_placeholders(translation: str, *sources: str) -> bool:
-    """Whether a translation names exactly the arguments of its source. One plural form may leave out
-    the number itself ("one ballot"), and what its singular or plural leaves out."""
+    """Return whether a translation uses exactly the placeholders of its source.
+
+    A plural form may omit the number ("one ballot"), and any placeholder that only one of the two sources has.
+    """
     named = [placeholders(source) for source in sources]
     free = {"n"} if len(sources) > 1 else set()
     return (
@@ -454,7 +497,7 @@ def _template(words: LazyText, language: str) -> str:
 
 @lru_cache(maxsize=4096)
 def _checked(translation: str, language: str, source: str, *sources: str) -> str:
-    """The translation, or the source when it names other arguments."""
+    """Return the translation, or log an error and return the source if their placeholders differ."""
     if same_placeholders(translation, *(sources or (source,))):
         return translation
     log.error("wrong placeholders in %s: %r", language, translation, extra={"action": "bad_translation"})
@@ -463,6 +506,6 @@ def _checked(translation: str, language: str, source: str, *sources: str) -> str
 
 @lru_cache(maxsize=4096)
 def _pieces(template: str) -> tuple[str, tuple[tuple[str, str], ...]]:
-    """The words before the first argument, then each argument by its name, with the words behind it."""
+    """Split a template into its leading text and pairs of a placeholder name and the text after it."""
     before, *rest = _PLACEHOLDER.split(template)
     return before, tuple(zip(rest[::2], rest[1::2], strict=True))

@@ -1,7 +1,7 @@
-"""The complete plain text of a message: for terminals, e-mails, screen readers and search.
+"""Rendering of messages as plain text, for terminals, email, screen readers and search.
 
-Nothing is cut. Tables and buttons are laid out for `columns.ROOM`; a word or a command that is longer sticks
-out rather than being broken. Sentences are not folded here.
+Nothing is truncated. Tables and buttons are laid out within `text_width.CONTENT_WIDTH`, and a longer word
+or command overflows instead of being broken. Paragraphs are not wrapped here.
 """
 
 from __future__ import annotations
@@ -59,8 +59,7 @@ _PLAIN = PlainMarkup(distances=True)
 
 
 class _OneLine:
-    """Writes what has to stay on one line: new lines that people typed become blanks, and commands
-    are held together. All else is as the `markup` writes it."""
+    """A markup wrapper that collapses line breaks in user text and keeps commands from being wrapped."""
 
     def __init__(self, markup: Markup) -> None:
         self._markup = markup
@@ -72,12 +71,12 @@ class _OneLine:
         return self._markup.typed(_BLANKS.sub(" ", text).strip(" "))
 
     def code(self, text: str, reader: UserLocale) -> str:
-        return self._markup.code(_BLANKS.sub(lambda blanks: FIRM_BLANK * len(blanks[0]), text), reader)
+        return self._markup.code(_BLANKS.sub(lambda match: FIRM_BLANK * len(match[0]), text), reader)
 
 
 @frozen
 class _Page:
-    """Who reads, and how the parts of a sentence are written."""
+    """A recipient's locale, with the markups for multi-line and single-line output."""
 
     reader: UserLocale
     markup: Markup
@@ -87,7 +86,7 @@ class _Page:
         return format_text(words, self.reader, self.markup)
 
     def line(self, words: LazyText) -> str:
-        """On one line; commands in it do not break."""
+        """Format a message on one line, with non-breaking spaces in commands."""
         return format_text(words, self.reader, self.on_one_line)
 
 
@@ -103,31 +102,34 @@ def render_plain_text(
     number_from: int = 1,
     markup: Markup = _PLAIN,
 ) -> str:
-    """The message as text. Buttons, and what selects offer, are numbered from `number_from` in the order of
-    `pressable`; where nobody can press them, `buttons=False` leaves them out."""
-    page = _page(reader, markup)
+    """Render blocks as plain text.
+
+    Buttons and select options are numbered from `first_number`, in the order of `list_buttons`. Pass
+    `buttons=False` to omit them where they cannot be clicked.
+    """
+    formatter = _page(reader, markup)
     lines: list[str] = []
-    shown = to_chat_blocks(blocks)
-    for block in shown:
+    chat_blocks = to_chat_blocks(blocks)
+    for block in chat_blocks:
         if isinstance(block, ButtonRow | Select):
-            offered = list_buttons((block,)) if buttons else ()
-            if not offered:
+            block_buttons = list_buttons((block,)) if buttons else ()
+            if not block_buttons:
                 continue
-            if isinstance(block, Select) and offered != (block.asking,):
-                lines.append(page.line(Text("{label}:", label=block.label)))
-            lines.append(_buttons(offered, number_from, page))
-            number_from += len(offered)
+            if isinstance(block, Select) and block_buttons != (block.asking,):
+                lines.append(formatter.line(Text("{label}:", label=block.label)))
+            lines.append(_buttons(block_buttons, number_from, formatter))
+            number_from += len(block_buttons)
             continue
         if isinstance(block, Heading) and lines and lines[-1]:
             lines.append("")
-        lines.append(_block(block, page))
-    # People type the short id, so it comes first.
-    ids = (block.id for block in shown if isinstance(block, Footnote) and block.id)
+        lines.append(_block(block, formatter))
+    # The short id comes first because users need to type it.
+    ids = (block.id for block in chat_blocks if isinstance(block, Footnote) and block.id)
     return "  ".join((*ids, "\n".join(lines))).replace(FIRM_BLANK, " ")
 
 
 def render_notification(view: MessageContent, markup: Markup) -> str:
-    """The one line for notifications."""
+    """Render the one-line text of a push notification: the message's own, or else its first block."""
     if view.push is not None:
         text = format_text(view.push, view.reader, markup)
     else:
@@ -136,8 +138,10 @@ def render_notification(view: MessageContent, markup: Markup) -> str:
 
 
 def list_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
-    """The buttons of a message, in the order in which `plain` numbers them. A select has one for each option, or a
-    single one that asks for several."""
+    """List a message's buttons, except links, in the order in which `render_plain_text` numbers them.
+
+    A select has one button for each option, or a single button if it allows several choices.
+    """
     buttons: list[Button] = []
     for block in to_chat_blocks(blocks):
         if isinstance(block, ButtonRow):
@@ -150,31 +154,33 @@ def list_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
 def render_plain_reply(
     reply: Reply, reader: UserLocale, *, buttons: bool = True, number_from: int = 1, markup: Markup = _PLAIN
 ) -> str:
-    """An answer, with every fault that its blocks do not tell already."""
-    page = _page(reader, markup)
+    """Render a reply as plain text, followed by any field errors that its blocks do not include."""
+    formatter = _page(reader, markup)
     sentences = [block.text for block in reply.blocks if isinstance(block, Heading | Paragraph)]
-    untold = [fault for fault in reply.faults if not any(_tells(words, fault.text) for words in sentences)]
+    unmentioned = [
+        error for error in reply.faults if not any(_tells(message, error.text) for message in sentences)
+    ]
     body = render_plain_text(reply.blocks, reader, buttons=buttons, number_from=number_from, markup=markup)
-    return "\n\n".join(part for part in (body, _faults(untold, page)) if part)
+    return "\n\n".join(part for part in (body, _faults(unmentioned, formatter)) if part)
 
 
 def plain_form(form: Form, reader: UserLocale, *, markup: Markup = _PLAIN) -> str:
-    """A window for people who can only type: what it asks for, and the line to type instead."""
-    page = _page(reader, markup)
-    faulty = {
+    """Render a form for a text-only client: the fields to fill in, and the equivalent command line."""
+    formatter = _page(reader, markup)
+    invalid_params = {
         param for field in form.fields if field.fault is not None for param in list_field_params(field.name)
     }
     unanswered = [field for field in form.fields if field.fault is not None or not field.value]
-    # What is given is in the line to type, unless there is nothing else to ask.
-    wanted = any(field.required or field.fault is not None for field in unanswered)
-    shown = unanswered if wanted else form.fields
-    needed = [field for field in shown if field.required or field.fault is not None]
+    # Fields with a value appear in the command line, so they are listed only if nothing is missing.
+    is_incomplete = any(field.required or field.fault is not None for field in unanswered)
+    shown = unanswered if is_incomplete else form.fields
+    required = [field for field in shown if field.required or field.fault is not None]
     parts = [
-        page.whole(form.question or form.title),
-        _faults([fault for fault in form.faults if fault.field not in faulty], page),
-        _fields(Text("Please give:"), needed, page),
-        _fields(Text("You may add:"), [field for field in shown if field not in needed], page),
-        page.whole(Text("Type this, with your own words instead of the dots:"))
+        formatter.whole(form.question or form.title),
+        _faults([error for error in form.faults if error.field not in invalid_params], formatter),
+        _fields(Text("Please give:"), required, formatter),
+        _fields(Text("You may add:"), [field for field in shown if field not in required], formatter),
+        formatter.whole(Text("Type this, with your own words instead of the dots:"))
         + "\n"
         + translate_parameters(_to_type(form), reader.language),
     ]
@@ -211,15 +217,18 @@ def _block(block: Written, page: _Page) -> str:
 
 
 def rows(block: FieldList | Breakdown | Table, line: Callable[[LazyText], str]) -> Iterator[str]:
-    """One line for each row, as chats show them: there, columns would not hold together on a phone. `line` writes
-    words on one line."""
+    """Render tabular data as one line per row, for chats, where columns would not align on a phone.
+
+    `render_line` renders a message on a single line.
+    """
     match block:
         case FieldList():
             for label, value in block.rows:
                 yield line(Text("{label} {value}", label=Bold(_with_colon(label)), value=value))
         case Breakdown():
             for label, numbers in block.rows:
-                yield f"{line(_with_colon(label))} {', '.join(_counted(block.parts, numbers, line))}"
+                counts = ", ".join(_counted(block.parts, numbers, line))
+                yield f"{line(_with_colon(label))} {counts}"
         case Table() if len(block.head) == 2:
             yield from rows(FieldList(tuple((label, value) for label, value in block.rows)), line)
         case Table():
@@ -233,18 +242,18 @@ def rows(block: FieldList | Breakdown | Table, line: Callable[[LazyText], str]) 
 
 
 def without_empty_columns(table: Table, line: Callable[[LazyText], str]) -> Table:
-    """A phone has no room for a column of dashes. The first one stays: it names the rows."""
+    """Remove the columns that are blank or only hold dashes, except the first, which labels the rows."""
     kept = [
         column
         for column in range(len(table.head))
         if not column or any(line(row[column]) not in ("", "–") for row in table.rows)
     ]
-    head, *rows = (tuple(row[column] for column in kept) for row in (table.head, *table.rows))
-    return Table(head, tuple(rows))
+    head, *body = (tuple(row[column] for column in kept) for row in (table.head, *table.rows))
+    return Table(head, tuple(body))
 
 
 def _counted(parts: Sequence[LazyText], numbers: Sequence[int], line: Callable[[LazyText], str]) -> list[str]:
-    """Parts with 0 are left out, unless all are 0."""
+    """Format each count with its label. Zeros are omitted unless all counts are zero."""
     if len(parts) == 1:
         return [line(Text("{n}", n=numbers[0]))]
     return [
@@ -255,7 +264,7 @@ def _counted(parts: Sequence[LazyText], numbers: Sequence[int], line: Callable[[
 
 
 def quoted(quote: Quote) -> LazyText:
-    """Who said it, and what."""
+    """Return the text of a quote, prefixed with its author in bold if it has one."""
     if quote.by is None:
         return quote.text
     return Text("{who} {text}", who=Bold(_with_colon(quote.by)), text=quote.text)
@@ -278,7 +287,7 @@ def _table(table: Table, page: _Page) -> str:
 
 
 def _breakdown(block: Breakdown, page: _Page) -> str:
-    """In columns, with a head if there are several parts. A part that nobody has is left out."""
+    """Render counts in columns, with a header if there are several. Columns of zeros are omitted."""
     parts = range(len(block.parts))
     shown = [part for part in parts if any(numbers[part] for _, numbers in block.rows)] or parts
     cells = [["", *(page.line(block.parts[part]) for part in shown)]] if len(parts) > 1 else []
@@ -289,31 +298,31 @@ def _breakdown(block: Breakdown, page: _Page) -> str:
 
 
 def _row(cells: Sequence[str], widths: Sequence[int]) -> list[str]:
-    folded = [wrap_lines(cell, width) for cell, width in zip(cells, widths, strict=True)]
+    wrapped = [wrap_lines(cell, width) for cell, width in zip(cells, widths, strict=True)]
     lines = []
-    for place in range(max(map(len, folded), default=0)):
-        parts = [cell[place] if place < len(cell) else "" for cell in folded]
+    for index in range(max(map(len, wrapped), default=0)):
+        parts = [cell[index] if index < len(cell) else "" for cell in wrapped]
         line = GAP.join(padded(part, width) for part, width in zip(parts, widths, strict=True))
         lines.append(line.rstrip(" "))
     return lines
 
 
-# Faults and forms
+# Errors and forms
 
 
 def _faults(faults: Iterable[FieldError], page: _Page) -> str:
     return "\n".join(
         page.whole(
-            Text("{name} {fault}", name=Code(f"{fault.field}:"), fault=fault.text)
-            if fault.field
-            else fault.text
+            Text("{name} {fault}", name=Code(f"{error.field}:"), fault=error.text)
+            if error.field
+            else error.text
         )
-        for fault in faults
+        for error in faults
     )
 
 
 def _tells(words: LazyText, wanted: LazyText) -> bool:
-    """Whether `words` contain `wanted`."""
+    """Return whether `target` is the message itself or is nested in its arguments."""
     return words == wanted or any(_holds(arg, wanted) for arg in words.args.values())
 
 
@@ -335,8 +344,8 @@ def _fields(title: Text, fields: Sequence[FormField], page: _Page) -> str:
         label = None if field.label == Text("{name}", name=Code(param)) else field.label
         question = "" if label is None else page.line(label)
         if field.hint is not None:
-            stop, blank = ("。", "") if question[-1:] > FIRST_WIDE else (".", " ")
-            question += (stop if question[-1:].isalnum() else "") + blank + page.line(field.hint)
+            stop, space = ("。", "") if question[-1:] > FIRST_WIDE else (".", " ")
+            question += (stop if question[-1:].isalnum() else "") + space + page.line(field.hint)
         lines.append(f"{GAP}{padded(name, widest)} {question.lstrip()}".rstrip())
         if field.choices:
             choices = join_and(*(_choice(choice, page) for choice in field.choices))
@@ -348,19 +357,19 @@ def _fields(title: Text, fields: Sequence[FormField], page: _Page) -> str:
 
 def _choice(choice: Suggestion, page: _Page) -> TextArg:
     value = Code(quote(choice.value))
-    shown = page.whole(choice.label)
-    # A label that begins with the value says it already: P-1, and "P-1 Tea? (open)".
-    if shown == choice.value:
+    label = page.whole(choice.label)
+    # A label that begins with the value is enough on its own: "P-1 Tea? (open)" for P-1.
+    if label == choice.value:
         return value
     return (
         choice.label
-        if shown.startswith(choice.value)
+        if label.startswith(choice.value)
         else Text("{value} ({label})", value=value, label=choice.label)
     )
 
 
 def _to_type(form: Form) -> str:
-    """The line to type in place of the form: what is chosen and given already, and dots for what is missing."""
+    """Format the command that is equivalent to a form, with an ellipsis for each missing value."""
     arguments = dict(form.kept)
     needed = {
         list_field_params(field.name)[0]
@@ -369,7 +378,6 @@ def _to_type(form: Form) -> str:
     }
     for name, value in fields_to_arguments({field.name: field.value for field in form.fields}).items():
         if value or name in needed:
-            arguments[name] = (
-                join_list(value.split("\n")) or "…"
-            )  # Only in a window lines part the items of a list.
+            # A form separates list items by line breaks, which a command line does not allow.
+            arguments[name] = join_list(value.split("\n")) or "…"
     return format_line(form.path, arguments)

@@ -1,4 +1,4 @@
-"""A role and a seat in words."""
+"""Translatable labels for roles, memberships and terms of office."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from bot.models.members import Role
 
 
 def format_role(role: Role) -> Text:
+    """Return the translatable name of a role."""
     match role:
         case Role.OBSERVER:
             return Text("observer")
@@ -22,50 +23,55 @@ def format_role(role: Role) -> Text:
 
 
 def seat_words(stakeholder: str, role: Role, *, pending: bool = False) -> LazyText:
-    """ "member for government", or the role alone for who has not chosen a stakeholder group."""
-    words = format_role(role)
+    """Describe a membership by its role, its stakeholder group if any, and whether it awaits approval."""
+    role_label = format_role(role)
     match bool(stakeholder), pending:
         case True, True:
             return Text(
                 "{role}, {stakeholder}, waiting to be confirmed",
-                role=words,
+                role=role_label,
                 stakeholder=StakeholderName(stakeholder),
             )
         case True, False:
-            return Text("{role}, {stakeholder}", role=words, stakeholder=StakeholderName(stakeholder))
+            return Text("{role}, {stakeholder}", role=role_label, stakeholder=StakeholderName(stakeholder))
         case False, True:
-            return Text("{role}, waiting to be confirmed", role=words)
+            return Text("{role}, waiting to be confirmed", role=role_label)
         case _:
-            return words
+            return role_label
 
 
 def format_stakeholder(name: str) -> LazyText:
+    """Return a stakeholder group's name as a message, translated if it is a standard name."""
     return Text("{name}", name=StakeholderName(name))
 
 
 def capitalize_first(name: str) -> str:
-    """A name where it begins a line: "Civil society"."""
+    """Capitalise the first letter and leave the rest unchanged: "Civil society"."""
     return name[:1].upper() + name[1:]
 
 
 def gone_words(group: TextArg, *, lost_role: bool) -> LazyText:
-    """All that somebody who is gone reads of their group."""
+    """Tell a deactivated member that they have lost their role or left the channel.
+
+    This is all that they may see of the group.
+    """
     if lost_role:
         return Text("You no longer have your role in {group}.", group=group)
     return Text("You are no longer in the channel of {group}.", group=group)
 
 
 def term_day(until: datetime) -> ShortDay:
-    """The last day of a term. It is the same for all readers."""
+    """Return the last day of a term of office as a date in UTC, so that it is the same for everyone."""
     return ShortDay(until, "UTC")
 
 
 def with_term(role: LazyText, until: datetime | None) -> LazyText:
+    """Append "until" and the last day of the term to a role's label, if the term is limited."""
     return role if until is None else Text("{role} until {day}", role=role, day=term_day(until))
 
 
 def terms_ended(days: Iterable[datetime | None]) -> LazyText:
-    """Of terms that are over, by the last day of each."""
+    """Say how many terms of office have ended, with the date if they all ended at the same time."""
     ended = [day for day in days if day is not None]
     if len({*ended}) > 1:
         return Plural("{n} term has ended.", "{n} terms have ended.", n=len(ended))
@@ -73,6 +79,6 @@ def terms_ended(days: Iterable[datetime | None]) -> LazyText:
 
 
 def in_a_row(number: int) -> LazyText:
-    """Which term it is, from the second on."""
+    """Name a consecutive term of office from the second onwards: "second term", "term number 5"."""
     named = {2: Text("second term"), 3: Text("third term"), 4: Text("fourth term")}
     return named.get(number) or Text("term number {n}", n=number)

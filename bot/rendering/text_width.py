@@ -1,27 +1,27 @@
-"""Text in the columns of a terminal: how wide it is, where it breaks, how tables share the room."""
+"""Measuring, wrapping and aligning text in terminal columns."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
 WIDTH = 78
-"""Columns of a page."""
+"""The width of a page, in columns."""
 ROOM = WIDTH - 4
-"""Columns for tables and buttons: messages are often indented."""
+"""The width available to tables and buttons, which allows for messages being indented."""
 GAP = "  "
-"""Between two columns of a table."""
+"""The space between two columns of a table."""
 
 FIRST_WIDE = "\u2e80"
-"""Letters and signs of Chinese and Japanese come after this one."""
+"""The code point at which Chinese and Japanese characters begin."""
 
-# Control characters never come out of `write`, so this one can mean a blank.
+# `format_text` never outputs control characters, so NUL is free to stand for a space.
 FIRM_BLANK = "\x00"
-"""A blank at which no line breaks."""
+"""A placeholder for a space at which a line must not be wrapped."""
 
 _NARROWEST = 8
-"""Columns that a column of a table keeps when others need the room, unless its words need fewer."""
+"""The width below which a table column is not shrunk."""
 _LONGEST_WORD = 24
-"""Columns of a word that a column of a table makes room for; a longer one sticks out."""
+"""The widest word that a table column makes room for. Wider words overflow."""
 
 
 def display_width(text: str) -> int:
@@ -34,6 +34,7 @@ def display_width(text: str) -> int:
 
 
 def padded(text: str, width: int) -> str:
+    """Pad text with trailing spaces to a display width."""
     return text + " " * (width - display_width(text))
 
 
@@ -42,8 +43,10 @@ def _longest_word(text: str) -> int:
 
 
 def wrap_lines(text: str, width: int) -> list[str]:
-    """The lines of a text, at least one. Breaks at blanks, and within a word only where its script
-    has none: before a wide character."""
+    """Wrap text to a display width, returning at least one line.
+
+    Lines break at spaces. A word is only split before a wide character, because such scripts have no spaces.
+    """
     pieces: list[str] = []
     for word in text.split(" "):
         pieces += _broken(word, width)
@@ -51,17 +54,17 @@ def wrap_lines(text: str, width: int) -> list[str]:
 
 
 def filled(pieces: Iterable[str], width: int, gap: str) -> list[str]:
-    """As many pieces on each line as fit."""
+    """Join pieces into lines, putting as many on each line as fit within `width`."""
     lines: list[str] = []
-    room = 0
+    remaining = 0
     for piece in pieces:
         needed = len(gap) + display_width(piece)
-        if lines and needed <= room:
+        if lines and needed <= remaining:
             lines[-1] += gap + piece
-            room -= needed
+            remaining -= needed
         else:
             lines.append(piece)
-            room = width - display_width(piece)
+            remaining = width - display_width(piece)
     return lines
 
 
@@ -70,29 +73,31 @@ def _broken(word: str, width: int) -> list[str]:
         return [word]
     from wcwidth import iter_graphemes
 
-    pieces, room = [""], width
+    pieces, remaining = [""], width
     for character in iter_graphemes(word):
-        taken = display_width(character)
-        if taken == 2 and taken > room:
+        character_width = display_width(character)
+        if character_width == 2 and character_width > remaining:
             pieces.append("")
-            room = width
+            remaining = width
         pieces[-1] += character
-        room -= taken
+        remaining -= character_width
     return [piece for piece in pieces if piece]
 
 
 def shared(rows: Sequence[Sequence[str]]) -> list[int]:
-    """How wide each column of a table is. Where they need too much together, the widest give way first, down to their
-    longest word."""
-    cells = list(zip(*rows, strict=True))
-    widths = [min(max(map(display_width, column)), ROOM) for column in cells]
-    least = [
+    """Return the width of each column of a table.
+
+    If the table is too wide, the widest columns are shrunk first, down to their longest word.
+    """
+    columns = list(zip(*rows, strict=True))
+    widths = [min(max(map(display_width, column)), ROOM) for column in columns]
+    min_widths = [
         min(width, max(_NARROWEST, min(_LONGEST_WORD, max(map(_longest_word, column)))))
-        for width, column in zip(widths, cells, strict=True)
+        for width, column in zip(widths, columns, strict=True)
     ]
-    over = sum(widths) + len(GAP) * (len(widths) - 1) - ROOM
-    while over > 0 and widths != least:
-        widest = max(range(len(widths)), key=lambda place: (widths[place] > least[place], widths[place]))
+    excess = sum(widths) + len(GAP) * (len(widths) - 1) - ROOM
+    while excess > 0 and widths != min_widths:
+        widest = max(range(len(widths)), key=lambda index: (widths[index] > min_widths[index], widths[index]))
         widths[widest] -= 1
-        over -= 1
+        excess -= 1
     return widths

@@ -1,4 +1,4 @@
-"""Words in one line of at most so many characters, as lists to choose from take them."""
+"""Truncation of messages to a single line of limited length, as select menus and suggestions require."""
 
 from __future__ import annotations
 
@@ -11,20 +11,23 @@ from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 
 _LEGIBLE: Final = 20
-"""Characters of a title that say something."""
+"""The fewest characters at which a truncated title is still informative."""
 
 
 def format_one_line(words: LazyText, reader: UserLocale, most: int) -> str:
-    """If it is too long, the longest part that somebody typed is cut. The words behind it say how things are."""
+    """Format a message as one line of at most `max_length` characters.
+
+    The longest piece of user text is truncated first, because the words after it usually give the status.
+    """
     line = _line(words, reader)
     if len(line) <= most:
         return line
     languages = reader.reads, reader.language
     words = with_each(words, lambda arg: in_language(arg, *languages) if isinstance(arg, str) else arg)
     longest = max(_typed(words), key=len, default="")
-    room = most - len(line) + len(longest)
-    if room >= _LEGIBLE:
-        line = _line(_with(words, longest, truncate(longest, room)), reader)
+    available = most - len(line) + len(longest)
+    if available >= _LEGIBLE:
+        line = _line(_with(words, longest, truncate(longest, available)), reader)
     return truncate(line, most)
 
 
@@ -33,7 +36,7 @@ def _line(words: LazyText, reader: UserLocale) -> str:
 
 
 def truncate(text: str, most: int) -> str:
-    """The text, or its beginning with a sign that there is more."""
+    """Shorten text to at most `max_length` characters, ending with an ellipsis if it was cut."""
     return text if len(text) <= most else text[: most - 1].rstrip() + "…"
 
 
@@ -50,7 +53,10 @@ def _with(words: LazyText, typed: str, shorter: str) -> LazyText:
         return words
     args: dict[str, TextArg] = {}
     for name, value in words.args.items():
-        args[name] = (
-            shorter if value == typed else _with(value, typed, shorter) if isinstance(value, Text) else value
-        )
+        if value == typed:
+            args[name] = shorter
+        elif isinstance(value, Text):
+            args[name] = _with(value, typed, shorter)
+        else:
+            args[name] = value
     return changed(words, args)

@@ -1,15 +1,26 @@
-"""Actions: who does what by when."""
+"""Action items: assignees, due dates and overdue notices."""
 
 from __future__ import annotations
-
 from functools import partial
-
 from bot.framework import hooks
-from bot.framework.events import MemberLeft, MembersRemoved, SuspensionEnded
-from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText, passes_guard
+from bot.framework.events import MemberLeft
+from bot.framework.events import MembersRemoved
+from bot.framework.events import SuspensionEnded
+from bot.framework.feature import Feature
+from bot.framework.feature import Handler
+from bot.framework.feature import Job
+from bot.framework.feature import Lookup
+from bot.framework.feature import PublicAuditText
+from bot.framework.feature import passes_guard
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.action_items import commands, handlers, jobs, lookup, notifications, permissions, summaries
+from commands.action_items import commands
+from commands.action_items import handlers
+from commands.action_items import jobs
+from commands.action_items import lookup
+from commands.action_items import notifications
+from commands.action_items import permissions
+from commands.action_items import summaries
 from storage import action_items
 from storage.action_items import Status
 from storage.session import UnitOfWork
@@ -33,7 +44,7 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Edit, handlers.edit, _CHANGE, customize_form=handlers.window, undo=handlers.restore_text
         ),
-        # An action that is done still takes a result, but is not suggested.
+        # A completed item can still be given a result, so the guard only filters suggestions.
         Handler(
             commands.Done,
             handlers.done,
@@ -41,7 +52,7 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.Assign, handlers.assign, _CHANGE, customize_form=handlers.window),
         Handler(commands.Decline, handlers.decline, {"action": permissions.may_decline}),
-        Handler(commands.Due, handlers.due, _CHANGE, customize_form=handlers.window),
+        Handler(commands.RescheduleActionItem, handlers.due, _CHANGE, customize_form=handlers.window),
         Handler(
             commands.Drop,
             handlers.drop,
@@ -59,7 +70,7 @@ feature = Feature[UnitOfWork](
             letter="A",
             which=Text("Which action do you mean?"),
             within={"poll": summaries.within},
-            began=lambda action: action.opened_at,
+            began=lambda item: item.created_at,
         ),
         Lookup("owners", lookup.find_owners, lookup.suggest_owners, lookup.as_typed),
         Lookup(

@@ -1,4 +1,4 @@
-"""The commands about actions, as people type them."""
+"""Command declarations for action items."""
 
 from datetime import datetime
 from typing import Annotated, Protocol
@@ -38,16 +38,18 @@ from storage.polls.polls import Poll
 Owners = tuple[Member, ...]
 _line = TextParam(description=Text("a label to gather actions by"), max_length=60, needs_name=True)
 _NOTE = 1000
-"""Characters at most."""
 
 
 class Decided(Protocol):
-    """What an action knows of a decision."""
+    """The part of a decision that action items need, so that they do not import that feature."""
 
     @property
-    def poll_key(self) -> str: ...
+    def poll_key(self) -> str:
+        """The key of the poll that adopted the decision."""
+
     @property
-    def is_in_force(self) -> bool: ...
+    def is_in_force(self) -> bool:
+        """Whether the decision still applies."""
 
 
 class Add(Command):
@@ -179,7 +181,7 @@ class List(Command):
 
 
 class OfAction(Command):
-    """What is done with one action."""
+    """Base class for commands that act on one action item."""
 
     permission = Permission.OBSERVER
 
@@ -246,7 +248,7 @@ class Decline(OfAction):
     example = "/action decline A-1"
 
 
-class Due(OfAction):
+class RescheduleActionItem(OfAction):
     path = "action due"
     aliases = (
         "action postpone",

@@ -14,23 +14,28 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 OVERDUE_JOB = "action follow"
+"""The kind of the job for an overdue item. It is stored, so changing it needs a migration."""
 
 
 def mark_overdue(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Show an action item as overdue on the pinned card, and wake the planners of its assignees."""
-    tx, at = ctx.tx, ctx.now
+    """Show an action item as overdue on the pinned card, and have its assignees reminded."""
+    tx, now = ctx.tx, ctx.now
     people.lock_group(tx, action.group_id)
-    current = action_items.find_anywhere(tx, action.key)  # It may have changed while we waited for the lock.
+    # The item may have changed while this job waited for the lock.
+    current = action_items.find_anywhere(tx, action.key)
     assert current is not None
-    if current.is_late(at) and people.get_group(tx, action.group_id).stage is not GroupStatus.CLOSED:
+    if current.is_late(now) and people.get_group(tx, action.group_id).stage is not GroupStatus.CLOSED:
         update_page_and_reminders(ctx, current)
 
 
 def update_page_and_reminders(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Refresh the pinned card, wake the assignees' planners, and wake them again when it becomes overdue."""
-    tx, at, due = ctx.tx, ctx.now, action.due_at
+    """Reschedule the overdue job, wake the assignees' notification planners and refresh the pinned card.
+
+    Call this after every change to an action item.
+    """
+    tx, now, due_at = ctx.tx, ctx.now, action.due_at
     outbox.cancel_jobs(tx, OVERDUE_JOB, action.key)
-    if action.ended_at is None and due is not None:
-        outbox.schedule_job(tx, OVERDUE_JOB, action.key, next_reminder(due, at))
-    delivery_log.wake_all(tx, action_items.persons(tx, action.id), at)
+    if action.ended_at is None and due_at is not None:
+        outbox.schedule_job(tx, OVERDUE_JOB, action.key, next_reminder(due_at, now))
+    delivery_log.wake_all(tx, action_items.persons(tx, action.id), now)
     pinned_card.refresh(tx, action.group_id)

@@ -1,4 +1,4 @@
-"""How actions and their owners are found by what people type."""
+"""Finding and suggesting action items and their assignees."""
 
 from __future__ import annotations
 
@@ -27,73 +27,87 @@ SUGGESTED = 25
 _ME = keyword_set("me myself mine")
 _EVERYBODY = keyword_set("everybody everyone all us @everyone @here @channel")
 _MOST_TOGETHER = 200
-"""People who have one action together. Each costs the writer's time, and all votes wait for it."""
+"""The limit on assignees of one item. Each lengthens a write transaction that votes have to wait for."""
 _MOST_AS_EVERYBODY = 20
+"""The size of the largest group in which an item can be assigned to "everyone"."""
 _AND = r"\s+(?:{and}|&)\s+"
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ActionView:
-    """An action of this group. A timer finds those of all groups."""
+    """Return the action item that a short id such as "A-1", or the key of a button or job, refers to.
+
+    Raises:
+        CommandError: It does not exist in the caller's group. Jobs find the items of all groups.
+    """
     if is_key:
-        found = action_items.find_anywhere(ctx.tx, typed)
+        item = action_items.find_anywhere(ctx.tx, typed)
     else:
-        found = action_items.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "a"))
-    if found is not None and (ctx.group_or_none is None or found.group_id == ctx.group.id):
-        return found
+        item = action_items.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "a"))
+    if item is not None and (ctx.group_or_none is None or item.group_id == ctx.group.id):
+        return item
     if (
         not is_key
         and typed[:1] in "qQ"
-        and (asked := liaisons.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "q")))
+        and (request := liaisons.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "q")))
         and not ctx.is_outside
     ):
-        line = Code(f"/request show {asked.short}")
+        command = Code(f"/request show {request.short}")
         raise not_found(
-            Text("{id} is a request between groups. To see it: {line}", id=asked.short, line=line)
+            Text("{id} is a request between groups. To see it: {line}", id=request.short, line=command)
         )
-    named = Text("this action") if is_key else Text("“{typed}”", typed=typed)
+    reference = Text("this action") if is_key else Text("“{typed}”", typed=typed)
     raise not_found(
-        Text("I cannot find {action} here. To see all: {list}", action=named, list=Code("/action list"))
+        Text("I cannot find {action} here. To see all: {list}", action=reference, list=Code("/action list"))
     )
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    """Open ones first, the next due of them first."""
+    """Suggest the action items whose id or text matches the input: open ones first, by due date."""
     if ctx.group_or_none is None:
         return ()
-    each_state = (
+    by_status = (
         action_items.list_action_items(ctx.tx, ctx.group.id, state, 4 * SUGGESTED) for state in Status
     )
     matches = filter_matches(
-        chain.from_iterable(each_state), typed, suits, lambda each: f"{each.short} {each.text}"
+        chain.from_iterable(by_status), typed, suits, lambda item: f"{item.short} {item.text}"
     )
-    return [Suggestion(each.short, views.entry(each)) for each in matches[:SUGGESTED]]
+    return [Suggestion(item.short, views.entry(item)) for item in matches[:SUGGESTED]]
 
 
-# Who has an action
+# Assignees
 
 
 def find_owners(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners:
-    """People, parted by commas; a stakeholder group means all its members. Former members are found by a mention.
-    Raises CommandError."""
-    owners = {seat.number: seat for name in split_list(typed) for seat in _named(ctx, name)}
-    if not owners:
+    """Resolve a comma-separated list of names to members.
+
+    A stakeholder group stands for all its members. Former members are found only by a mention.
+
+    Raises:
+        CommandError: A name is unknown or ambiguous, or the list has no members or too many.
+    """
+    assignees = {member.number: member for name in split_list(typed) for member in _named(ctx, name)}
+    if not assignees:
         raise invalid_argument("who", Text("Nobody is in this stakeholder group. Name somebody."))
-    if len(owners) > _MOST_TOGETHER:
+    if len(assignees) > _MOST_TOGETHER:
         raise invalid_argument(
             "who", Text("An action has {most} people at most. Name who does it.", most=_MOST_TOGETHER)
         )
-    return tuple(owners.values())
+    return tuple(assignees.values())
 
 
 def find_owners_or_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners | Recipient:
-    """People come first. Raises CommandError."""
+    """Resolve the input to members or, if no member matches, to another group.
+
+    Raises:
+        CommandError: It matches neither, or is ambiguous.
+    """
     try:
         return find_owners(ctx, typed, is_key)
     except CommandError as nobody:
         if nobody.why is not ErrorCode.NOT_FOUND or typed.startswith(("@", "#")):
             raise
         try:
-            receiver: Recipient = ctx.registry.entities["receiver"].find(ctx, typed, is_key)
+            recipient: Recipient = ctx.registry.entities["receiver"].find(ctx, typed, is_key)
         except CommandError as no_group:
             if no_group.why is not ErrorCode.NOT_FOUND:
                 raise
@@ -103,19 +117,20 @@ def find_owners_or_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bo
                 if " " in typed and "," not in typed
                 else nobody.text
             ) from no_group
-        return receiver
+        return recipient
 
 
 def as_typed(who: Owners | Recipient) -> str:
-    return who.typed if isinstance(who, Recipient) else ", ".join(f"#{seat.number}" for seat in who)
+    """Format assignees or a group as they would be typed in a command, such as "#3, #7"."""
+    return who.typed if isinstance(who, Recipient) else ", ".join(f"#{member.number}" for member in who)
 
 
 def suggest_owners_or_group(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """Groups once somebody has begun to type."""
-    others = ctx.registry.entities["receiver"].suggest(ctx, typed, accept_all) if typed else ()
-    return [*suggest_owners(ctx, typed, suits), *others][:SUGGESTED]
+    """Suggest assignees and, once the input is not empty, other groups."""
+    other_groups = ctx.registry.entities["receiver"].suggest(ctx, typed, accept_all) if typed else ()
+    return [*suggest_owners(ctx, typed, suits), *other_groups][:SUGGESTED]
 
 
 def _named(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
@@ -131,37 +146,42 @@ def _named(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
         return _members(ctx, name)
     (row,) = rows
     if row.seat_id is not None:
-        seat = memberships.find_member(tx, row.seat_id)
+        member = memberships.find_member(tx, row.seat_id)
     else:
-        seat = memberships.find_latest(tx, group.id, row.person_id) if row.person_id else None
-    if seat is None:
-        known = ctx.request.known.called(row.account) if row.account and not row.person_id else row.name
-        raise not_found(Text("{name} is not a member of {group}.", name=known, group=group.name))
-    return (seat,)
+        member = memberships.find_latest(tx, group.id, row.person_id) if row.person_id else None
+    if member is None:
+        display_name = (
+            ctx.request.known.called(row.account) if row.account and not row.person_id else row.name
+        )
+        raise not_found(Text("{name} is not a member of {group}.", name=display_name, group=group.name))
+    return (member,)
 
 
 def _members(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
+    """Resolve a name that is not one member's: a stakeholder group, "everyone", or "Ana and Ben"."""
     if normalize_name(name) in _EVERYBODY:
         raise _whether_everybody(ctx)
     try:
         stakeholder = ctx.registry.entities["stakeholder"].find(ctx, name, False)
     except CommandError as unknown:
         if len(names := compile_localized(_AND).split(name)) > 1:
-            return tuple(seat for each in names for seat in _named(ctx, each))
+            return tuple(member for part in names for member in _named(ctx, part))
         raise not_found(nobody_called(ctx, name)) from unknown
     return tuple(memberships.speaking_for(ctx.tx, ctx.group.id, stakeholder.id))
 
 
 def _whether_everybody(ctx: CommandContext[UnitOfWork]) -> CommandError:
-    """What everybody has to do, nobody does. So it is asked whether that is meant."""
+    """Build the error that asks whether all members are really meant, since such items tend to be neglected."""
     if memberships.count_members(ctx.tx, ctx.group.id) > _MOST_AS_EVERYBODY:
         return invalid_argument("who", Text("The group is too large to share one action. Name who does it."))
-    members = [seat.number for seat in memberships.list_current(ctx.tx, ctx.group.id) if seat.is_present]
-    everybody = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
+    members = [
+        member.number for member in memberships.list_current(ctx.tx, ctx.group.id) if member.is_present
+    ]
+    everyone_choice = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
     return invalid_argument(
         "who",
         Text("Do all {n} members do this together?", n=len(members)),
-        everybody,
+        everyone_choice,
         (Text("Only me"), "me"),
     )
 
@@ -169,14 +189,14 @@ def _whether_everybody(ctx: CommandContext[UnitOfWork]) -> CommandError:
 def suggest_owners(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """For the last one of a list; what stands before it is kept."""
+    """Suggest completions for the last name in a comma-separated list, keeping the earlier names."""
     if ctx.group_or_none is None:
         return ()
     before, comma, last = typed.rpartition(",")
-    kept = f"{before}, " if comma else ""
+    prefix = f"{before}, " if comma else ""
     names = ["me"] if normalize_name(last) in "me" else []
     names += people.find_like(ctx.tx, ctx.group.id, last.strip(), SUGGESTED)
-    suggestions = [Suggestion(kept + name, verbatim(kept + name)) for name in names]
+    suggestions = [Suggestion(prefix + name, verbatim(prefix + name)) for name in names]
     if not comma:
         suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, typed, accept_all)
-    return [each for each in suggestions if len(each.value) <= 100][:SUGGESTED]
+    return [suggestion for suggestion in suggestions if len(suggestion.value) <= 100][:SUGGESTED]

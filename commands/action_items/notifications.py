@@ -1,4 +1,4 @@
-"""What actions tell people: their card, what waits for them, digests and calendars."""
+"""Inbox items and change notices for action items."""
 
 from __future__ import annotations
 
@@ -21,37 +21,42 @@ MOST = 10
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """In all the person's groups: what is late, due soon, or new to them. The planner sees all that are open."""
+    """Yield the caller's overdue, soon due and newly assigned action items from all their groups.
+
+    The notification planner gets all their open items instead.
+    """
     if ctx.person.id is None:
         return
-    at = ctx.now
-    new_since, limit = (at - NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (at - NEAR, MOST)
-    for action in action_items.for_person(
-        ctx.tx, ctx.person.id, Status.OPEN, at + NEAR, new_since, limit, ctx.is_planning
+    now = ctx.now
+    new_since, limit = (now - NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (now - NEAR, MOST)
+    for item in action_items.for_person(
+        ctx.tx, ctx.person.id, Status.OPEN, now + NEAR, new_since, limit, ctx.is_planning
     ):
-        yield views.need(action, at, groups.get_other_group_name(ctx.tx, ctx.group_or_none, action.group_id))
+        yield views.need(item, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, item.group_id))
 
 
 def notify_assignees(ctx: CommandContext[UnitOfWork], seq: int, action: ActionView) -> None:
-    """Somebody else has ended or moved what they have to do."""
+    """Tell the assignees that someone else has closed or rescheduled their item. Undo sends no notice."""
     if not ctx.is_undo:
         change_notices.add_change_notice(ctx, seq, action.text, action_items.persons(ctx.tx, action.id))
 
 
 def warn_about_unreached(ctx: CommandContext[UnitOfWork], action: ActionView) -> tuple[Block, ...]:
-    """Say which of the other assignees get no private message, and how they hear of it instead."""
-    others = (person for person in action_items.persons(ctx.tx, action.id) if person != ctx.person.id)
-    boxes, away = [], []
-    for box in filter(None, (notifications.find_settings(ctx.tx, person) for person in others)):
-        if until := dict(memberships.absences(ctx.tx, box.person_id, ctx.now)).get(action.group_id):
-            away.append((box.name, until))
-        elif not box.takes(ctx.now):
-            boxes.append(box)
-    has_channel = bool(boxes) and bool(groups.list_channel_addresses(ctx.tx, action.group_id))
-    joined = [box for box in boxes if box.account is not None]
+    """Render notes on the assignees, other than the caller, who will not get a private message."""
+    others = (
+        person_id for person_id in action_items.persons(ctx.tx, action.id) if person_id != ctx.person.id
+    )
+    unreachable, away = [], []
+    for settings in filter(None, (notifications.find_settings(ctx.tx, person_id) for person_id in others)):
+        if until := dict(memberships.absences(ctx.tx, settings.person_id, ctx.now)).get(action.group_id):
+            away.append((settings.name, until))
+        elif not settings.takes(ctx.now):
+            unreachable.append(settings)
+    has_channel = bool(unreachable) and bool(groups.list_channel_addresses(ctx.tx, action.group_id))
+    joined = [settings for settings in unreachable if settings.account is not None]
     return views.render_unreached(
         away=away,
-        not_joined=[box.name for box in boxes if box.account is None],
-        in_channel=[box.name for box in joined if has_channel and not box.by_mail],
-        in_inbox=[box.name for box in joined if box.by_mail or not has_channel],
+        not_joined=[settings.name for settings in unreachable if settings.account is None],
+        in_channel=[settings.name for settings in joined if has_channel and not settings.by_mail],
+        in_inbox=[settings.name for settings in joined if settings.by_mail or not has_channel],
     )

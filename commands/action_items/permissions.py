@@ -1,4 +1,7 @@
-"""Module."""
+"""Permission checks and quotas for action items.
+
+Handlers, buttons and autocomplete share these guards, so a step that would fail is not offered.
+"""
 
 from __future__ import annotations
 
@@ -34,18 +37,25 @@ GIVEN = DailyQuota(
         n=n,
     ),
 )
+"""The daily limit on action items that a member assigns to others."""
 
 
 def is_assignee(ctx: CommandContext[UnitOfWork], action: ActionView) -> bool:
+    """Return whether the action item is assigned to the caller."""
     return ctx.membership.number in action_items.participants(ctx.tx, action.id)
 
 
 def can_manage(ctx: CommandContext[UnitOfWork], action: ActionView) -> bool:
+    """Return whether the caller created the action item, or is a facilitator or coordinator."""
     return ctx.membership.number == action.opened_by or ctx.membership.acts_as.rank >= Role.FACILITATOR.rank
 
 
 def may_follow_up(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """What a meeting has agreed on is worked on at once, while those who were absent can still object."""
+    """Check that the poll has closed, so that action items can follow it up.
+
+    An open poll also qualifies if a meeting has agreed on it: work starts at once, while those who were
+    absent can still object.
+    """
     if poll.state != "closed" and not (poll.agreed_in and poll.state == "open"):
         raise invalid_argument(
             "poll", Text("{poll} is still open. Add the action once it has closed.", poll=poll.short)
@@ -53,12 +63,18 @@ def may_follow_up(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def may_carry_out(ctx: CommandContext[UnitOfWork], decision: Decided) -> None:
+    """Check that the decision to be implemented still applies."""
     if not decision.is_in_force:
         raise invalid_argument("decision", Text("This decision no longer counts."))
 
 
 def may_edit(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Owners, the person who added it, and facilitators. **Undo** works for a day, and takes back nothing of others."""
+    """Check that the caller is an assignee, the creator of the action item, or a facilitator.
+
+    Raises:
+        CommandError: The caller is none of these. For Undo also: the last change is over a day old, or was
+            made by someone else.
+    """
     if ctx.is_undo and ctx.now - action.changed_at > DAY:
         raise undo_expired_error(Text("A day has passed."), views.instead_of_undo(action))
     if not (is_assignee(ctx, action) or can_manage(ctx, action)):
@@ -68,18 +84,21 @@ def may_edit(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
 
 
 def may_change(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    """Check that the caller may edit the action item, and that it is still open."""
     may_edit(ctx, action)
     if action.ended_at is not None:
         raise CommandError(Text("This action is no longer open."), buttons=(views.reopen(action),))
 
 
 def may_decline(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    """Check that the action item is open, is assigned to the caller, and was created by someone else."""
     may_change(ctx, action)
     if not is_assignee(ctx, action) or action.opened_by == ctx.membership.number:
         raise permission_denied(Text("You can only give back what somebody gave to you."))
 
 
 def may_cancel(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    """Check that the action item is open, and that the caller is its creator or a facilitator."""
     may_change(ctx, action)
     if not can_manage(ctx, action):
         text = Text("Only {name} or a facilitator can cancel this. You can reassign it.", name=action.adder)
@@ -87,7 +106,7 @@ def may_cancel(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
 
 
 def require_can_remind(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Check that the assignees can be reminded, which they are not while the action item is suspended."""
+    """Check that the caller may edit the action item, and that it is open and not suspended."""
     may_change(ctx, action)
     if action.suspended_by:
         raise CommandError(
@@ -99,14 +118,16 @@ def require_can_remind(ctx: CommandContext[UnitOfWork], action: ActionView) -> N
 
 
 def may_reopen(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    """Check that the caller may edit the action item, and that it is done or cancelled."""
     may_edit(ctx, action)
     if action.ended_at is None:
         raise CommandError(Text("This action is open already."))
 
 
 def require_current_members(owners: Owners) -> None:
-    for seat in owners:
-        if seat.until is not None:
+    """Check that none of the proposed assignees has left the group."""
+    for member in owners:
+        if member.until is not None:
             raise invalid_argument(
-                "who", Text("{name} has left the group. Name somebody else.", name=seat.name)
+                "who", Text("{name} has left the group. Name somebody else.", name=member.name)
             )

@@ -1,4 +1,4 @@
-"""What actions look like: the card, one by one, and what people are told."""
+"""Rendering of action items: lists, details, confirmations, inbox items and minutes."""
 
 from __future__ import annotations
 
@@ -39,40 +39,41 @@ from storage.action_items import ActionView, AssignedAction, Status
 from storage.meetings.meetings import Meeting
 
 _BRIEF = 100
-"""Characters of an action's text among others; a whole message may be one."""
+"""The length to which texts are cut in lists. An item's text may be a whole chat message."""
 
 
 def brief(action: ActionView) -> str:
-    """Its text in one line, without the full stop."""
+    """Return an action item's text on one line, cut to 100 characters and without a final full stop."""
     text = " ".join(action.text.split())
     return (text if len(text) <= _BRIEF else text[:_BRIEF].rstrip() + "…").rstrip(".")
 
 
 def entry(action: ActionView) -> LazyText:
-    """In a menu."""
+    """Format an action item's short id and text for a menu or a suggestion."""
     return Text("{action} {text}", action=action.short, text=brief(action))
 
 
 def sentence(action: ActionView) -> LazyText:
+    """Format an action item's shortened text as a sentence."""
     return Text("{text}.", text=brief(action))
 
 
 def _status(action: ActionView) -> LazyText:
-    """Who has it, and how it is."""
-    owners, ended = action.owners, ShortDay(action.ended_at or action.changed_at)
+    """Format the assignees with the due date, or with the day on which the item was closed."""
+    assignees, ended_on = action.owners, ShortDay(action.ended_at or action.changed_at)
     match Status(action.state):
         case Status.DONE:
-            return Text("{owners}. Done {day}.", owners=owners, day=ended)
+            return Text("{owners}. Done {day}.", owners=assignees, day=ended_on)
         case Status.CANCELLED:
-            return Text("{owners}. Cancelled {day}.", owners=owners, day=ended)
+            return Text("{owners}. Cancelled {day}.", owners=assignees, day=ended_on)
         case Status.OPEN if action.due_at is None:
-            return Text("{owners}, no date.", owners=owners)
+            return Text("{owners}, no date.", owners=assignees)
         case Status.OPEN:
-            return Text("{owners}, due {due}.", owners=owners, due=DueDate(action.due_at, action.zone))
+            return Text("{owners}, due {due}.", owners=assignees, due=DueDate(action.due_at, action.zone))
 
 
 def describe(action: ActionView) -> LazyText:
-    """What, who and when."""
+    """Format an action item's text, assignees and due date or status as one line."""
     return Text("{text}. {stands}", text=brief(action), stands=_status(action))
 
 
@@ -80,12 +81,12 @@ def describe(action: ActionView) -> LazyText:
 
 
 def button(action: ActionView, label: LazyText, path: str, **chosen: str) -> Button:
-    """A button of this very action; what else the command needs is asked for, unless it is `chosen`."""
+    """Build a button that runs a command on this action item. Missing arguments are asked for."""
     return make_button(label, path, action.group_id, action=action.key, **chosen)
 
 
 def undo(action: ActionView, path: str, **chosen: str) -> tuple[Button, ...]:
-    """The opposite command."""
+    """Build an Undo button that runs the inverse command `path` on this action item."""
     return make_inverse_buttons(path, *button(action, Text(""), path, **chosen).values)
 
 
@@ -102,19 +103,21 @@ def _pick_date(action: ActionView, label: LazyText) -> Button:
 
 
 def reopen(action: ActionView) -> Button:
+    """Build the button that reopens a completed or cancelled action item."""
     return button(action, Text("Open again"), "action reopen")
 
 
 def instead_of_undo(action: ActionView) -> Button:
-    """What is left once it is too late for **Undo**."""
+    """Build the button offered when Undo has expired: reopen a closed item, or show an open one."""
     return reopen(action) if action.ended_at else button(action, Text("Details"), "action show")
 
 
 def back_to(meeting: Meeting) -> Button:
+    """Build the button that returns to the meeting during which an item was added."""
     return make_button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
 
 
-# The list
+# Lists
 
 _TITLES = {
     Status.OPEN: Text("Open actions"),
@@ -122,11 +125,11 @@ _TITLES = {
     Status.CANCELLED: Text("Cancelled actions"),
 }
 FIRST = 5
-"""Actions on the page of the group."""
+"""The number of action items that the group's web page shows."""
 
 
 def on_page(action: ActionView, *, late: bool) -> LazyText:
-    """On the pinned card, where the title says what is late."""
+    """Format an action item for the pinned card. Overdue items have their own heading, and show no date."""
     if late or action.due_at is None:
         return Text("{text}. {owners}", text=brief(action), owners=action.owners)
     due = DueDate(action.due_at, action.zone)
@@ -135,15 +138,15 @@ def on_page(action: ActionView, *, late: bool) -> LazyText:
 
 def _line(action: ActionView, at: datetime) -> LazyText:
     when = action.ended_at or action.due_at
-    text, owners = brief(action), action.owners
+    text, assignees = brief(action), action.owners
     if when is None:
-        return Text("{text}. {owners}", text=text, owners=owners)
-    line = Text("{text}. {owners}, {due}", text=text, owners=owners, due=DueDate(when, action.zone))
+        return Text("{text}. {owners}", text=text, owners=assignees)
+    line = Text("{text}. {owners}, {due}", text=text, owners=assignees, due=DueDate(when, action.zone))
     return with_label(Text("Late:"), line) if action.is_late(at) else line
 
 
 def _opens_one(actions: Sequence[ActionView]) -> Select:
-    options = ((entry(each), each.key) for each in actions)
+    options = ((entry(item), item.key) for item in actions)
     return make_select(
         Text("Done, more time, reassign"), "action show", actions[0].group_id, "action", options
     )
@@ -152,60 +155,69 @@ def _opens_one(actions: Sequence[ActionView]) -> Select:
 def listed(
     actions: Sequence[ActionView], state: Status, group_id: int, at: datetime, following: Button | None
 ) -> tuple[Block, ...]:
-    """`following` shows the next page."""
+    """Render a list of action items for chat, with a menu to open one and a button to add one."""
     add = make_button(Text("Add action"), "action add", group_id)
     buttons = ButtonRow((following, add) if following else (add,))
     if not actions:
-        none = Text("No open actions.") if state is Status.OPEN else Text("There are no such actions.")
-        return Paragraph(none), buttons
-    lines = join_lines(*(_line(action, at) for action in actions))
+        empty_text = Text("No open actions.") if state is Status.OPEN else Text("There are no such actions.")
+        return Paragraph(empty_text), buttons
+    lines = join_lines(*(_line(item, at) for item in actions))
     return Heading(_TITLES[state]), Paragraph(lines), _opens_one(actions), buttons
 
 
 def entry_on_page(action: ActionView, at: datetime) -> ListItem:
-    when, owners = action.ended_at or action.due_at, action.owners
-    text: LazyText = verbatim(owners)
+    """Build an action item's entry for a list on a web page."""
+    when, assignees = action.ended_at or action.due_at, action.owners
+    text: LazyText = verbatim(assignees)
     if action.is_late(at) and when is not None:
-        text = with_label(Text("Late since {day}:", day=ShortDay(when, action.zone)), owners)
+        text = with_label(Text("Late since {day}:", day=ShortDay(when, action.zone)), assignees)
     elif action.ended_at is not None:
         text = _status(action)
     elif when is not None:
-        text = with_label(Text("By {day}:", day=ShortDay(when, action.zone)), owners)
+        text = with_label(Text("By {day}:", day=ShortDay(when, action.zone)), assignees)
     return ListItem(action.short, verbatim(brief(action)), text, action.opened_at, kind=Text("Action"))
 
 
 def page(
     actions: Sequence[ActionView], state: Status, at: datetime, following: Button | None
 ) -> tuple[Block, ...]:
-    """Their list on the web, with the way to those in the other states."""
-    others = tuple(
+    """Render a list of action items for the web, with links to the lists for the other statuses."""
+    other_lists = tuple(
         Button(title, "action list", (("state", other),))
         for other, title in _TITLES.items()
         if other != state
     )
-    nothing = (Paragraph(Text("There are no such actions.")),)
+    empty_list = (Paragraph(Text("There are no such actions.")),)
     return (
         Heading(_TITLES[state]),
-        *([entry_on_page(action, at) for action in actions] or nothing),
-        ButtonRow((*((following,) if following else ()), *others)),
+        *([entry_on_page(item, at) for item in actions] or empty_list),
+        ButtonRow((*((following,) if following else ()), *other_lists)),
     )
 
 
 def who_does_what(actions: Sequence[ActionView], at: datetime) -> Iterable[Block]:
+    """Render the first few open action items for the group's web page, with a link to any others."""
     if not actions:
         return
     yield Heading(Text("Who does what"))
-    yield from (entry_on_page(action, at) for action in actions[:FIRST])
+    yield from (entry_on_page(item, at) for item in actions[:FIRST])
     if len(actions) > FIRST:
         label = Plural("All {n} open actions", "All {n} open actions", n=len(actions))
         yield ButtonRow((Button(label, "action list"),))
 
 
-# One by one
+# Details
 
 
 def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = False) -> tuple[Block, ...]:
-    """`changes`, `cancels`: whether the reader may. `public`: whether it may be anybody."""
+    """Render an action item's details, with the buttons that the viewer may use.
+
+    Args:
+        item: The action item.
+        can_edit: Whether the viewer may complete, reschedule, reassign, edit or reopen it.
+        can_cancel: Whether the viewer may also cancel it.
+        is_public: Whether the viewer is outside the group. The link to the source message is then hidden.
+    """
     facts = (
         (Text("Result"), action.result),
         (Text("Label"), action.line),
@@ -234,30 +246,34 @@ def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = Fa
 
 
 def who_can_change(action: ActionView) -> LazyText:
-    """Who may change it."""
+    """Format the sentence that names who may change an action item."""
     names = ", ".join(dict.fromkeys((*action.owners.split(", "), action.adder)))
     return Text("Only {names} or a facilitator can change this.", names=names)
 
 
 def later_dates(action: ActionView, zone: str, at: datetime) -> tuple[Block, ...]:
-    """Other due dates, counted from the present one, or from now if it has passed."""
-    begins = max(action.due_at or at, at).astimezone(get_timezone(zone))
-    offered = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
-    dates = [button(action, label, "action due", when=f"{begins + by:%Y-%m-%d}") for label, by in offered]
+    """Render buttons that extend the due date, counted from now if it has passed or is not set."""
+    start = max(action.due_at or at, at).astimezone(get_timezone(zone))
+    extensions = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
+    dates = [
+        button(action, label, "action due", when=f"{start + extension:%Y-%m-%d}")
+        for label, extension in extensions
+    ]
     other = _pick_date(action, Text("Other date"))
     return Paragraph(Text("How much more time?")), ButtonRow((*dates, other))
 
 
-# Answers
+# Confirmations
 
 
 def confirmation(word: LazyText, text: LazyText, *buttons: Button, typed: str = "") -> tuple[Block, ...]:
-    """What every confirmation looks like: **Done:** Book the room. [Undo]. `typed` is said about it."""
-    repeated = (Paragraph(saved(typed)),) if typed else ()
-    return StatusLine(word, text), *repeated, *((ButtonRow(buttons),) if buttons else ())
+    """Render a confirmation such as "Done: Book the room.", followed by the caller's note and buttons."""
+    saved_note = (Paragraph(saved(typed)),) if typed else ()
+    return StatusLine(word, text), *saved_note, *((ButtonRow(buttons),) if buttons else ())
 
 
 def added(action: ActionView) -> tuple[Block, ...]:
+    """Render the confirmation of a new action item, with buttons to undo it and to edit or date it."""
     if action.due_at is None:
         change = _pick_date(action, Text("Set date"))
     else:
@@ -272,7 +288,7 @@ def render_unreached(
     in_channel: Sequence[str],
     in_inbox: Sequence[str],
 ) -> tuple[Block, ...]:
-    """Name the assignees who get no private message, by how they hear of the action item instead."""
+    """Render footnotes on the assignees who get no private message, grouped by how they hear of the item."""
     texts: list[LazyText] = [
         Text("{name} is away until {until}.", name=name, until=ShortDay(until))
         for name, until in away[:MAX_NAMES]
@@ -294,40 +310,46 @@ def render_unreached(
 
 
 def declined(action: ActionView) -> tuple[Block, ...]:
-    """`action` has its new owner."""
+    """Render the reply that names the member to whom a declined action item has returned."""
     return (Paragraph(Text("{owners} is asked to find somebody else.", owners=action.owners)),)
 
 
-# What waits
+# Inbox and digests
 
 
 def need(action: AssignedAction, at: datetime, group: str) -> InboxItem:
-    """For one of its owners. `group` is named if it is another one than that in which it is asked."""
-    text, due, listed = brief(action), action.due_at, entry_on_page(action, at)
+    """Build an assignee's inbox item for an overdue, newly assigned or soon due action item.
 
-    def make(words: LazyText, other: Button) -> InboxItem:
+    Args:
+        item: The action item.
+        now: The current time.
+        group_name: The name of the item's group if it is not the current one, and otherwise "".
+    """
+    text, due, list_item = brief(action), action.due_at, entry_on_page(action, at)
+
+    def build(summary: LazyText, second_button: Button) -> InboxItem:
         return InboxItem(
-            with_group_name(group, words),
-            (_mark_as_done(action), other),
+            with_group_name(group, summary),
+            (_mark_as_done(action), second_button),
             due=due,
             names=True,
             at_once=action.is_new,
             has_reminder=due is not None,
             revision=action.given_at.isoformat(),
-            page=replace(listed, text=with_group_name(group, listed.text)),
+            page=replace(list_item, text=with_group_name(group, list_item.text)),
         )
 
     if due is not None and due <= at:
-        return make(
+        return build(
             Text("{text} was due {due}.", text=Bold(text), due=DueDate(due, action.zone)), _more_time(action)
         )
     introduction = with_label(Text("New for you:"), Text("{text}. {whose}", text=text, whose=_from(action)))
-    new = make(introduction, button(action, Text("Not me"), "action decline"))
+    new_item = build(introduction, button(action, Text("Not me"), "action decline"))
     if due is None:
-        return new
+        return new_item
     due_on = Bold(Text("Due {due}.", due=DueDate(due, action.zone)))
-    reminder = make(Text("{text}. {due}", text=text, due=due_on), _more_time(action))
-    return replace(new, as_reminder=reminder) if action.is_new else reminder
+    reminder = build(Text("{text}. {due}", text=text, due=due_on), _more_time(action))
+    return replace(new_item, as_reminder=reminder) if action.is_new else reminder
 
 
 def _from(action: AssignedAction) -> LazyText:
@@ -345,38 +367,44 @@ def _from(action: AssignedAction) -> LazyText:
 
 
 def week_late(action: ActionView, at: datetime) -> LazyText:
-    """For coordinators."""
+    """Format the digest line that tells coordinators that an action item is a week or more overdue."""
     if action.due_at is not None and at - action.due_at >= 2 * WEEK:
         since = Text("Late since {day}:", day=ShortDay(action.due_at, action.zone))
         return with_label(since, Text("{text}. {owners}", text=brief(action), owners=action.owners))
-    owners = action.owners.split(", ")
+    assignees = action.owners.split(", ")
     return Plural(
         "{owners} is a week late: {text}",
         "{owners} are a week late: {text}",
-        n=len(owners),
-        owners=join_and(*owners),
+        n=len(assignees),
+        owners=join_and(*assignees),
         text=brief(action),
     )
 
 
 def care_buttons(action: ActionView) -> tuple[Button, ...]:
+    """Build a coordinator's buttons for an overdue action item: remind the assignees, or reassign it."""
     ask = Text("Ask them") if "," in action.owners else Text("Ask {name}", name=action.owners)
     return button(action, ask, "action remind"), button(action, Text("Reassign"), "action assign")
 
 
-# In the minutes of a meeting
+# Minutes
 
 
 def was_added(action: ActionView) -> LazyText:
-    text, owners = brief(action), action.owners
-    added = Text("{text}. {owners}", text=text, owners=owners)
+    """Format the line of the minutes that records a new action item."""
+    text, assignees = brief(action), action.owners
+    added = Text("{text}. {owners}", text=text, owners=assignees)
     if action.due_at is not None:
         added = Text(
-            "{text}. {owners}, due {day}", text=text, owners=owners, day=ShortDay(action.due_at, action.zone)
+            "{text}. {owners}, due {day}",
+            text=text,
+            owners=assignees,
+            day=ShortDay(action.due_at, action.zone),
         )
     return with_label(Text("New action:"), link_title(added, action.group_id, action.short))
 
 
 def was_done(action: ActionView, name: str) -> LazyText:
+    """Format the line of the minutes that records who completed an action item."""
     done = Text("{name} has done it: {text}.", name=name_or_erased(name), text=brief(action))
     return Text("{link}", link=link_title(done, action.group_id, action.short))

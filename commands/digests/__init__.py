@@ -1,4 +1,8 @@
-"""The pinned card for chats, *This week* for e-mail, and the digest for coordinators."""
+"""Scheduled digests and the pinned card.
+
+Members in chat see the pinned card, email members and mailing lists get the weekly digest, and coordinators
+get a digest of their own. Other features supply the content through hooks.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,9 @@ feature = Feature[UnitOfWork](
         Handler(commands.Now, handlers.show),
     ),
     jobs=(Job(jobs.SEND_JOB, "digest", jobs.send_digest),),
-    entities=(Lookup("digest", lookup.find, lambda ctx, typed, suits: (), lambda digest: str(digest.key)),),
+    entities=(
+        Lookup("digest", lookup.find, lambda ctx, text, is_suitable: (), lambda schedule: str(schedule.key)),
+    ),
     messages=(
         MessageType(issues.THIS_WEEK, issues.render_issue, on_lists=True),
         MessageType(issues.DIGEST, issues.render_issue),

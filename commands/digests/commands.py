@@ -1,4 +1,4 @@
-"""The commands about *This week* and the digest, as people type them."""
+"""Command declarations for digests."""
 
 from enum import StrEnum
 from typing import Annotated
@@ -15,23 +15,27 @@ _NEVER = keyword_set("never no none stop")
 
 
 class Audience(StrEnum):
-    """Who reads it."""
+    """The recipients of a digest: the group's channels, or its coordinators."""
 
     CHANNEL = "channel"
     COORDINATORS = "coordinators"
 
 
 def read_every(typed: str) -> Recurrence | None:
-    """How often it comes; None for "never". Raises ValueError."""
+    """Parse how often a digest is sent, and return None for "never".
+
+    Raises:
+        ParseError: The text is not a recurrence, or recurs more than once a day.
+    """
     if typed.strip().casefold() in _NEVER:
         return None
-    rhythm = parse_recurrence(typed)
-    rule = rhythm.parts
+    recurrence = parse_recurrence(typed)
+    rule = recurrence.parts
     if rule.freq is Freq.HOURLY or len(rule.times) > 1:
         raise ParseError(
             Text("It comes once a day at most. Try {example}.", example=Code(Text("every monday 9:00")))
         )
-    return rhythm
+    return recurrence
 
 
 class Schedule(Command):

@@ -1,4 +1,8 @@
-"""Scheduled work for digests."""
+"""Scheduling and sending of digests.
+
+A digest has its own job and message, so quiet days, absences and the hour of a member's daily message do
+not affect it.
+"""
 
 from __future__ import annotations
 
@@ -29,12 +33,18 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 ISSUE_RETENTION = timedelta(days=60)
-"""An issue is needed until its messages have been sent, or purged as dead letters."""
+"""How long an issue is kept: until its messages have been sent, or purged as dead letters."""
 SEND_JOB: Final = "digest send"
+"""The kind of the job that sends a digest. It is stored, so changing it needs a migration."""
 
 
 def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
-    """Issue a due digest and schedule the next. Digests that were missed during downtime are combined into one."""
+    """Send a due digest and schedule the next one.
+
+    An issue covers the time since the previous one, so digests missed during downtime are combined. Nothing
+    is sent if there is nothing to report. Chat channels get no issue; their pinned card is reposted if
+    later messages have buried it.
+    """
     tx, now = ctx.tx, ctx.now
     group = people.get_group(tx, digest.group_id)
     if digest.due_at is None or digest.due_at > now or group.stage is GroupStatus.CLOSED:
@@ -48,7 +58,7 @@ def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
         ctx.registry, tx, group, now, digest.told_at, previous.results if previous else ()
     )
     is_private = digest.audience == Audience.COORDINATORS
-    week = read_week(
+    content = read_week(
         ctx.registry,
         tx,
         group,
@@ -59,7 +69,7 @@ def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
         results=results,
     )
     issue = None
-    if week.is_news:
+    if content.is_news:
         issue = schedules.add_issue(tx, ctx.generate_key(), digest, now, results)
         schedules.purge_issues(tx, digest.id, now - ISSUE_RETENTION)
     entry = Notification(
@@ -71,19 +81,22 @@ def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
         reason=Reason.SCHEDULED,
     )
     if is_private:
-        for box in list_coordinator_settings(tx, group.id):
-            obstacle = box.find_obstacle(now)
-            _queue(ctx, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
+        for settings in list_coordinator_settings(tx, group.id):
+            obstacle = settings.find_obstacle(now)
+            _queue(
+                ctx, DIGEST, issue, replace(entry, person_id=settings.person_id), obstacle or settings.address
+            )
         return
 
-    homes = groups.list_channel_addresses(tx, group.id)
-    for home in homes:
-        if ChannelRef.parse(home).is_mailing_list:
-            _queue(ctx, THIS_WEEK, issue, entry, home)
+    channels = groups.list_channel_addresses(tx, group.id)
+    for channel in channels:
+        if ChannelRef.parse(channel).is_mailing_list:
+            _queue(ctx, THIS_WEEK, issue, entry, channel)
         else:
-            pinned_card.come_down(tx, group.id, home, now, results=len(results))
-    pinned_card.refresh(tx, group.id)  # Its links to reports come and go with time.
-    # Their planners send the weekly digest at each reader's own hour. This makes sure that every one is running.
+            pinned_card.come_down(tx, group.id, channel, now, results=len(results))
+    pinned_card.refresh(tx, group.id)  # The card's links to reports depend on the date.
+    # Email members get the weekly digest from their own planners, at their own hour. Make sure that each
+    # planner is running.
     delivery_log.wake_email_members(tx, group.id, now)
 
 
@@ -94,7 +107,7 @@ def _queue(
     entry: Notification,
     to: str | Reason,
 ) -> None:
-    """Queue an issue for an address, and log it. Given a reason instead of an address, only log that."""
+    """Queue an issue and log it. If there is no issue, or `destination` is a reason not to send, only log that."""
     if isinstance(to, Reason):
         entry = entry.as_dropped(to)
     elif issue is None:
@@ -106,6 +119,7 @@ def _queue(
 
 
 def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
+    """Schedule the job that sends a digest, replacing any earlier one. A `due_at` of None only cancels it."""
     outbox.cancel_jobs(tx, SEND_JOB, key)
     if due_at is not None:
         outbox.schedule_job(tx, SEND_JOB, key, due_at, Priority.NORMAL)

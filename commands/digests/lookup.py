@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding digest schedules and their recipients."""
 
 from __future__ import annotations
 
@@ -16,20 +16,26 @@ from storage.session import UnitOfWork
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
-    """Return the digest of a timer, after locking its group."""
-    found = schedules.by_key(ctx.tx, typed)
-    if found is None:
+    """Return the digest schedule that a job refers to, after locking its group.
+
+    Raises:
+        CommandError: No schedule has this key.
+    """
+    schedule = schedules.by_key(ctx.tx, typed)
+    if schedule is None:
         raise not_found(Text("There is no such digest."))
-    people.lock_group(ctx.tx, found.group_id)
-    ctx.tx.refresh(found)  # It may have changed while this timer waited for the lock.
-    return found
+    people.lock_group(ctx.tx, schedule.group_id)
+    ctx.tx.refresh(schedule)  # The schedule may have changed while this job waited for the lock.
+    return schedule
 
 
 def get_audience_schedule(tx: UnitOfWork, group_id: int, audience: Audience) -> Digest:
-    return next(digest for digest in schedules.of_group(tx, group_id) if digest.audience == audience)
+    """Return a group's digest schedule for one audience. Every group has one for each."""
+    return next(schedule for schedule in schedules.of_group(tx, group_id) if schedule.audience == audience)
 
 
 def list_coordinator_settings(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
-    for seat in memberships.list_coordinators(tx, group_id):
-        if settings := notifications.find_settings(tx, seat.person_id):
+    """Yield the notification settings of the group's coordinators."""
+    for coordinator in memberships.list_coordinators(tx, group_id):
+        if settings := notifications.find_settings(tx, coordinator.person_id):
             yield settings

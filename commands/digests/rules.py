@@ -1,4 +1,4 @@
-"""Module."""
+"""Rules for digest schedules."""
 
 from __future__ import annotations
 
@@ -9,11 +9,12 @@ from bot.dates.rrule import Freq
 from storage.digests.schedules import Digest
 
 DEFAULT_RULE = "FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0"
+"""The recurrence rule (RFC 5545) of a new group's digests: Mondays at 09:00."""
 WEEK = timedelta(days=7)
 
 
 def is_weekly(digest: Digest) -> bool:
-    """Return whether it covers a week at a time. One that is turned off does when somebody asks for it."""
+    """Return whether a digest covers one week at a time. One that is turned off does when shown on request."""
     if not digest.rule:
         return True
     rule = Recurrence(digest.rule).parts

@@ -1,4 +1,4 @@
-"""Gathers what every feature has to tell of a week."""
+"""Collection of a digest's content from the summary hooks of all features."""
 
 from __future__ import annotations
 
@@ -22,11 +22,14 @@ from storage.groups import groups
 from storage.session import UnitOfWork
 
 MOST = 3
-"""Open polls, coming events and things that need care that are shown at once."""
+"""The number of open polls, coming events or urgent matters that a section shows."""
 MAX_RESULTS = 10
-"""Results that are named under one heading. More are counted."""
+"""The number of poll results that a section names. The rest are only counted."""
 OVERLAP = timedelta(minutes=1)
-"""A poll that ends as a digest is issued may have a time just before the end of its period, yet not be in it."""
+"""How far before its period a digest looks for results.
+
+A poll that closes while a digest is being issued may be dated within that digest's period, yet be missing from it.
+"""
 _RESULT_SECTIONS = (SummarySection.DECIDED, SummarySection.UNDECIDED)
 
 
@@ -45,9 +48,22 @@ def read_week(
     by_mail: bool = False,
     results: Collection[str] | None = None,
 ) -> Week:
-    """What happened after `since`, and what comes before `until`. Titles lead to their cards in the channel that it is
-    `read_in`, or near it. `by_mail` they lead to pages. `page` shows further decisions and polls. `results` are
-    the polls to report, from `select_results`. None means all that ended after `since`."""
+    """Collect what happened in a group during a period, and what is coming up.
+
+    Args:
+        registry: The features whose summary hooks are called.
+        tx: The transaction.
+        group: The group to report on.
+        now: The end of the period.
+        since: The start of the period, exclusive.
+        until: How far to look ahead. None means one week.
+        is_coordinator: Whether the digest is for a coordinator.
+        person_id: The recipient, if there is only one.
+        channel: Where the digest is read. Titles link to their cards there, or elsewhere on that platform.
+        page: The page of results and open polls, counted from 0.
+        is_email: Whether titles link to web pages instead of cards.
+        results: The polls to report, from `select_results`. None means all that ended after `since`.
+    """
     context = SummaryContext(
         registry=registry,
         tx=tx,
@@ -60,10 +76,10 @@ def read_week(
     )
     channels = near(groups.list_channel_addresses(tx, group.id), read_in) if read_in else []
 
-    def lines(items: list[SummaryItem], page: int = 0, limit: int = MOST) -> Lines:
+    def make_section(items: list[SummaryItem], page: int = 0, limit: int = MOST) -> Lines:
         shown = items[page * limit :][:limit]
-        written = (_mailed(item, group) if by_mail else line_of(tx, item, channels) for item in shown)
-        return Lines(tuple(written), len(items[page * limit :]) - len(shown))
+        formatted = (_mailed(item, group) if by_mail else line_of(tx, item, channels) for item in shown)
+        return Lines(tuple(formatted), len(items[page * limit :]) - len(shown))
 
     def list_results(section: SummarySection) -> list[SummaryItem]:
         if results is None:
@@ -72,32 +88,33 @@ def read_week(
         return [item for item in candidates if _get_key(item) in results]
 
     decided, undecided = map(list_results, _RESULT_SECTIONS)
-    to_vote_on = items_of(registry, context, SummarySection.OPEN)
-    standing = [] if coordinates else items_of(registry, context, SummarySection.STANDING)
+    open_polls = items_of(registry, context, SummarySection.OPEN)
+    status_items = [] if coordinates else items_of(registry, context, SummarySection.STANDING)
     coming = items_of(registry, context, SummarySection.COMING)
-    care, ahead = [each for each in coming if each.urgent], [each for each in coming if not each.urgent]
+    urgent, upcoming = [item for item in coming if item.urgent], [item for item in coming if not item.urgent]
 
-    def turnout() -> LazyText | None:
+    def get_turnout() -> LazyText | None:
         return next((item.text for item in items_of(registry, context, SummarySection.PARTICIPATION)), None)
 
     return Week(
         group=group,
         period=(since, at),
         oldest_result_at=min((item.at for item in (*decided, *undecided)), default=None),
-        decided=lines(decided, page, MAX_RESULTS),
-        undecided=lines([item for item in undecided if not item.urgent], page, MAX_RESULTS),
-        without_result=lines([item for item in undecided if item.urgent], page, MAX_RESULTS),
-        open=lines(to_vote_on, page),
-        # Only one's own e-mail can lead to the year of a private group. Chats have the pinned card for that.
+        decided=make_section(decided, page, MAX_RESULTS),
+        undecided=make_section([item for item in undecided if not item.urgent], page, MAX_RESULTS),
+        without_result=make_section([item for item in undecided if item.urgent], page, MAX_RESULTS),
+        open=make_section(open_polls, page),
+        # Skip links to a year's report: in a private group only a personal email can carry them, and chats
+        # have them on the pinned card.
         standing=tuple(
-            (item.label, item.text) for item in standing if item.label and not item.short.isdecimal()
+            (item.label, item.text) for item in status_items if item.label and not item.short.isdecimal()
         ),
-        care=lines(care),
-        coming=lines(sorted([*to_vote_on, *ahead], key=lambda item: item.at)),
-        offers=lambda: lines(items_of(registry, context, SummarySection.OFFERS)),
-        turnout=turnout,
-        is_news=bool(decided or undecided or to_vote_on or care)
-        or any(since < item.at <= at for item in standing),
+        care=make_section(urgent),
+        coming=make_section(sorted([*open_polls, *upcoming], key=lambda item: item.at)),
+        offers=lambda: make_section(items_of(registry, context, SummarySection.OFFERS)),
+        turnout=get_turnout,
+        is_news=bool(decided or undecided or open_polls or urgent)
+        or any(since < item.at <= at for item in status_items),
     )
 
 
@@ -109,15 +126,15 @@ def select_results(
     since: datetime,
     reported: Collection[str],
 ) -> tuple[str, ...]:
-    """Return the keys of the polls for a new digest, so that each result is in exactly one.
+    """Return the keys of the polls for a new issue, so that each result is reported exactly once.
 
     Args:
-        registry: All features.
+        registry: The features whose summary hooks are called.
         tx: The transaction.
         group: The digest's group.
-        now: The end of its period.
-        since: The end of the previous digest's period.
-        reported: The polls in the previous digest. They are repeated only if their outcome has changed since.
+        now: The end of the new issue's period.
+        since: The end of the previous issue's period.
+        reported: The polls in the previous issue. They are repeated only if their outcome has changed.
     """
 
     def list_keys(start: datetime) -> set[str]:
@@ -141,30 +158,31 @@ def _get_key(item: SummaryItem) -> str:
 def items_of(
     registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
 ) -> list[SummaryItem]:
-    """What the features tell, in its order."""
+    """List the items that all features contribute to a summary section, earliest first."""
     return sorted(registry.list_summary_items(section, context), key=lambda item: item.at)
 
 
 def record_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
-    """The group's record on the web, with its newest fingerprint. Empty without a public page."""
+    """Build the URL of the group's audit log with its latest hash, or return "" if it has no public page."""
     if registry.web is None or group.public_from is None:
         return ""
     return f"{registry.web.url}/{group.address}/record#{fingerprint(tx, group)}"
 
 
 def fingerprint(tx: UnitOfWork, group: Group) -> str:
-    """The newest one of the record, with all its signs."""
+    """Format the number of entries and the full latest hash of the group's audit log."""
     count, head = audit.get_head(tx, group.id)
     return str(Fingerprint(head, count))
 
 
 def near(homes: list[str], read_in: ChannelRef) -> list[str]:
-    """The channels of the group on this platform, the one where it is read first."""
-    near = [home for home in homes if ChannelRef.parse(home).platform == read_in.platform]
-    return sorted(near, key=lambda home: home != str(read_in))
+    """List the addresses that are on the same platform as `channel`, with that channel first."""
+    on_platform = [address for address in homes if ChannelRef.parse(address).platform == read_in.platform]
+    return sorted(on_platform, key=lambda address: address != str(read_in))
 
 
 def line_of(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> Line:
+    """Build a digest line whose title links to the item's card, in the first of `channels` that has one."""
     if not item.title:
         return Line(item.text, item.buttons)
     cards = (outbox.find_posted_card(tx, *item.card, channel) for channel in channels if item.card[0])
@@ -182,5 +200,8 @@ def _mailed(item: SummaryItem, group: Group) -> Line:
 
 
 def format_audit_reference(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
-    """Return the audit log's latest hash, as a link if the group is public. In a mailbox no operator can change it."""
+    """Format the audit log's latest hash for a digest, as a URL if the group is public.
+
+    Once the hash is in members' mailboxes, an operator cannot rewrite the log unnoticed.
+    """
     return record_url(registry, tx, group) or fingerprint(tx, group)

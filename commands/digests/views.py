@@ -1,4 +1,4 @@
-"""What *This week* and the digest look like."""
+"""Rendering of the weekly digest and the coordinators' digest."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ def _all(part: Lines) -> Iterator[LazyText]:
 
 
 def weekly(week: Week, fingerprint: str) -> tuple[Block, ...]:
-    """For mailing lists, and for a member who asks."""
+    """Render the weekly digest for a mailing list, or for a member who asks for it."""
     texts: list[LazyText] = []
-    parts = (_DECIDED, week.decided), (_UNDECIDED, week.undecided), (Text("Vote now"), week.open)
-    for label, part in parts:
-        if part.shown:
-            first, *rest = _all(part)
+    sections = (_DECIDED, week.decided), (_UNDECIDED, week.undecided), (Text("Vote now"), week.open)
+    for label, section in sections:
+        if section.shown:
+            first, *rest = _all(section)
             texts += [with_label(Text("{label}:", label=label), first), *rest]
     texts += (with_label(Text("{label}:", label=label), text) for label, text in week.standing)
     if not texts:
@@ -46,7 +46,7 @@ def weekly(week: Week, fingerprint: str) -> tuple[Block, ...]:
 
 
 def format_period(start: datetime, end: datetime) -> LazyText:
-    """Name the period that a digest covers."""
+    """Format the first and last day of the period that a digest covers."""
     return Text(
         "Period: {start} to {end}.",
         start=ShortDay(start + datetime.resolution),
@@ -55,11 +55,12 @@ def format_period(start: datetime, end: datetime) -> LazyText:
 
 
 def _record(fingerprint: str) -> Footnote:
-    """People keep it without effort, wherever this is read."""
+    """Render the audit log's hash, so that every recipient keeps a copy without effort."""
     return Footnote(Text("Record: {fingerprint}", fingerprint=fingerprint))
 
 
-def push(week: Week) -> LazyText:
+def format_push_text(week: Week) -> LazyText:
+    """Format the one-line preview of a weekly digest, with its numbers of decisions and open polls."""
     return Text(
         "This week in {group}: {decided} decided, {open} to vote on.",
         group=week.group.name,
@@ -77,16 +78,25 @@ def digest(
     is_default: bool,
     is_week: bool,
 ) -> tuple[Block, ...]:
-    """For a coordinator."""
+    """Render a coordinator's digest: results, matters that need attention, and what is coming up.
+
+    Args:
+        content: What the digest reports.
+        tips: Suggestions of features to set up.
+        recurrence: When the digest is sent. None means only on request.
+        audit_reference: The audit log's latest hash, or a URL that contains it.
+        is_default: Whether the recurrence is the default one.
+        covers_one_week: Whether the title should speak of a week.
+    """
     name = week.group.name
     title = Text("Your week in {group}", group=name) if is_week else Text("Digest for {group}", group=name)
     blocks: list[Block] = [Heading(title)]
-    for label, part in ((_DECIDED, week.decided), (_UNDECIDED, week.undecided)):
-        if part.shown:
-            blocks.append(Paragraph(join_lines(Text("{label}", label=Bold(label)), *_all(part))))
-    if care := (*map(Line, _all(week.without_result)), *week.care.shown):
+    for label, section in ((_DECIDED, week.decided), (_UNDECIDED, week.undecided)):
+        if section.shown:
+            blocks.append(Paragraph(join_lines(Text("{label}", label=Bold(label)), *_all(section))))
+    if urgent := (*map(Line, _all(week.without_result)), *week.care.shown):
         more = (Line(Text("and {k} more", k=week.care.more)),) if week.care.more else ()
-        blocks += _with_buttons((*care, *more), Text("{label}", label=Bold(Text("Needs care"))))
+        blocks += _with_buttons((*urgent, *more), Text("{label}", label=Bold(Text("Needs care"))))
     if week.coming.shown:
         blocks.append(
             Paragraph(
@@ -96,26 +106,28 @@ def digest(
     if len(blocks) == 1:
         blocks.append(Paragraph(Text("Nothing happened.")))
     blocks += _with_buttons(offer)
-    often = _often(rhythm, usual=is_default)
+    schedule_text = _often(rhythm, usual=is_default)
     turnout = week.turnout()
-    small = Text("{turnout} {often}", turnout=turnout, often=often) if turnout else often
+    footnote = Text("{turnout} {often}", turnout=turnout, often=schedule_text) if turnout else schedule_text
     balance = make_button(Text("Balance"), "report balance", week.group.id)
     change = make_button(Text("Change digest"), "digest schedule", week.group.id)
     buttons: tuple[Button, ...] = (balance, change)
     if week.decided.more or week.undecided.more or week.without_result.more:
         buttons += (make_button(Text("All decisions"), "decision list", week.group.id),)
-    small = Text("{said} {sentence}", said=format_period(*week.period), sentence=small)
-    return (*blocks, Footnote(small), ButtonRow(buttons), _record(fingerprint))
+    footnote = Text("{said} {sentence}", said=format_period(*week.period), sentence=footnote)
+    return (*blocks, Footnote(footnote), ButtonRow(buttons), _record(fingerprint))
 
 
 def _with_buttons(items: tuple[Line, ...], *above: LazyText) -> Iterator[Block]:
-    """Lines without buttons stand close together."""
+    """Render lines with their buttons. Consecutive lines without buttons share a paragraph."""
     texts = [*above]
     for line in items:
         texts.append(line.text)
         if line.buttons:
             yield Paragraph(join_lines(*texts))
-            yield ButtonRow(tuple(replace(each, about=each.about or line.text) for each in line.buttons))
+            yield ButtonRow(
+                tuple(replace(button, about=button.about or line.text) for button in line.buttons)
+            )
             texts = []
     if texts:
         yield Paragraph(join_lines(*texts))
@@ -130,7 +142,7 @@ def _often(rhythm: Recurrence | None, *, usual: bool) -> LazyText:
 def render_schedule(
     every: Recurrence | None, zone: str, due_at: datetime | None, unreached: Sequence[str]
 ) -> tuple[Block, ...]:
-    """Confirm a new schedule. `unreached` names the coordinators who take no private messages."""
+    """Render the confirmation of a new schedule, naming the coordinators whom the digest cannot reach."""
     changed = Bold(Text("Changed:"))
     if every is None or due_at is None:
         return (Paragraph(Text("{changed} no more digests.", changed=changed)),)

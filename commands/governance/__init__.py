@@ -1,0 +1,1 @@
+"""Formal procedure, for the groups that use it."""

@@ -1,1 +1,1 @@
-"""The catalogues: one folder for each language, read by bot.i18n.catalog straight from the `.po` files."""
+"""Catalogues and the translators' tools. `bot.i18n.catalog` reads each language's `.po` file directly."""

@@ -1,5 +1,7 @@
-"""Lists the texts that people read in English because a translation is missing. It never fails: who writes a text
-need not know six languages. `make check` runs it."""
+"""A report of the messages that are shown in English because a translation is missing.
+
+`make check` runs it. It never fails, because the author of a message need not know six languages.
+"""
 
 from __future__ import annotations
 
@@ -12,18 +14,21 @@ SHOWN = 40
 
 
 def untranslated(into: Iterable[str]) -> dict[Found, list[str]]:
-    """Each text of the code that one of these languages lacks, with those that do."""
+    """Map each message that is missing from one of the languages to the languages that lack it."""
     template = [message for message in all_texts() if message.id]
     missing: dict[Found, list[str]] = {}
     for language in into:
-        done = {(each.context, texts_of(each)) for each in read(language) if all(translations_of(each))}
+        translated = {
+            (entry.context, texts_of(entry)) for entry in read(language) if all(translations_of(entry))
+        }
         for message in template:
-            if (message.context, texts_of(message)) not in done:
+            if (message.context, texts_of(message)) not in translated:
                 missing.setdefault(texts_of(message), []).append(language)
     return missing
 
 
 def main() -> None:
+    """Print the first untranslated messages and their total number."""
     missing = untranslated(list_languages()[1:])
     for texts, lacking in list(missing.items())[:SHOWN]:
         print(f"not translated ({' '.join(lacking)}): {texts[0]}")

@@ -1,4 +1,15 @@
-"""Polls: a question put to a frozen roll, decided by rules that everybody can read."""
+"""Consensus polls: questions put to a frozen voter roll and decided by published rules.
+
+This module is the table of contents. A poll's life runs through these modules:
+
+- It is opened by `handlers.opening.create.open_poll`, which also schedules its closing job.
+- Votes are cast by `handlers.voting.vote.cast_vote`.
+- At its deadline, the scheduler runs `jobs.close_due_poll`, which calls `handlers.closing.close.close_poll`.
+- Its card and result are posted by `notifications`.
+
+Other features use polls only through `api`. The subfeatures are `public_comment`, `open_letters`,
+`email_replies` and `tally`.
+"""
 
 from __future__ import annotations
 
@@ -219,7 +230,7 @@ feature = Feature[UnitOfWork](
         "poll.not-done": PublicAuditText(Text("Result of a poll not carried out")),
         "poll.draw_announced": PublicAuditText(Text("Draw announced, to break a tie")),
         "poll.drawn": PublicAuditText(Text("Tie broken by a draw")),
-        # Nobody needs to know who has not voted.
+        # These entries are anonymous, so that the log does not reveal who has not voted.
         "ballot.cast": AnonymousAuditText(Text("Vote", context="record")),
         "ballot.entered": Text("Vote by phone or e-mail"),
         "ballot.withdrawn": AnonymousAuditText(Text("Vote taken back")),

@@ -1,4 +1,4 @@
-"""The commands about polls, as people type them."""
+"""Declarations of the poll commands."""
 
 from dataclasses import replace
 from datetime import datetime
@@ -95,13 +95,13 @@ _closes = DateTimeParam(
 
 
 class OfPoll(Command):
-    """What is done with one poll."""
+    """Base class of the commands that act on one poll."""
 
     poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
 
 
 class Asks(StrEnum):
-    """Who is asked, and for what."""
+    """What a call asks for: consensus from members, or comments or signatures from the public."""
 
     CONSENSUS = "consensus"
     COMMENTS = "comments"
@@ -109,15 +109,19 @@ class Asks(StrEnum):
 
 
 class Answers(StrEnum):
-    """When people read the answers to their comments."""
+    """When the responses to public comments are published."""
 
     EACH = "each"
+    """Each as soon as it is written."""
     TOGETHER = "together"
-    """When the last one is written."""
+    """All at once, when the last one is written."""
 
 
 class Asked(Command):
-    """What is asked, and what is only kept and shown with it: see `Asked` in `storage/polls/polls.py`."""
+    """Base class of the commands that take a question with its background and link.
+
+    The texts besides the question correspond to `storage.polls.text_versions.ExtraPollTexts`.
+    """
 
     question: Annotated[
         str,
@@ -144,7 +148,7 @@ class Asked(Command):
 
 
 class Asking(Asked):
-    """What every question to the group is told."""
+    """Base class of the commands that put a new question to the group."""
 
     permission = Permission.FACILITATOR
     long_running = True
@@ -242,7 +246,7 @@ class Open(Asking):
     ] = None
     closes: Annotated[
         datetime | None,
-        replace(_closes, after="opens"),
+        replace(_closes, start_param="opens"),
     ] = None
     every: Annotated[
         Recurrence | None,
@@ -405,7 +409,7 @@ class Vote(Command):
 
 
 class Part(StrEnum):
-    """What can be read of a poll besides its details."""
+    """A section that `/poll show` can display instead of the details."""
 
     VOTERS = "voters"
     VOTES = "votes"
@@ -625,7 +629,11 @@ class Draw(OfPoll):
 
 
 def read_language(typed: str) -> str:
-    """Its code, also of a language that we do not speak. Raises ParseError."""
+    """Return the code of a named language, even one that the bot has no catalogue for.
+
+    Raises:
+        ParseError: The language is unknown.
+    """
     if code := any_language(typed):
         return code
     text = Text("I do not know the language “{typed}”. Try its English name.", typed=typed)

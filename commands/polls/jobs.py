@@ -1,4 +1,4 @@
-"""Scheduled work for polls."""
+"""Functions that the scheduler runs for polls. `close_due_poll` closes a poll at its deadline."""
 
 from __future__ import annotations
 
@@ -32,14 +32,18 @@ from storage.session import UnitOfWork
 
 
 def open_scheduled_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Open a scheduled poll, or cancel it if nobody could vote or its votes could not stay secret."""
+    """Open a scheduled poll, or cancel it if it can no longer be held.
+
+    It is cancelled if the current charter forbids it, nobody could vote, or its votes could not stay secret.
+    """
     if poll.state != PollStatus.SCHEDULED:
         return
-    if poll.closes_at - ctx.now < SHORTEST:  # We were down: people get the time that they were promised.
+    if poll.closes_at - ctx.now < SHORTEST:
+        # After downtime, voters still get the period that was announced.
         poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
-    tx, rules, bounds = ctx.tx, get_rules(poll), charter_limits.bounds_now(ctx.tx, poll)
+    tx, rules, limits = ctx.tx, get_rules(poll), charter_limits.bounds_now(ctx.tx, poll)
     roll = roll_now(tx, poll.group_id, ctx.now, poll.closes_at)
-    if not charter_limits.still_fits(bounds, poll, rules, poll.closes_at - ctx.now, roll):
+    if not charter_limits.still_fits(limits, poll, rules, poll.closes_at - ctx.now, roll):
         refuse_to_open(ctx, poll, ChangeKind.CHARTER)
         return
     if not roll_total(roll).seats:
@@ -48,17 +52,23 @@ def open_scheduled_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if rules.secret and roll_total(roll).seats < LEAST_SECRET:
         refuse_to_open(ctx, poll, ChangeKind.UNSAFE)
         return
-    applies = rules.method in bounds.methods
-    charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=applies)
+    applies = rules.method in limits.methods
+    charters.open_under(tx, poll.id, limits.kept.id, limits.kind, applies=applies)
     open_now(ctx, poll, roll, None)
 
 
 def close_due_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Close a poll at its deadline. Running late is harmless, because no vote is accepted after the deadline."""
+    """Close a poll at its deadline.
+
+    The job is scheduled by `schedule_closing_jobs` when the poll opens or its deadline moves, and
+    `close_poll` counts the votes. A large multipart poll is counted in batches, one for each run. Running
+    late is harmless, because no vote is accepted after the deadline.
+    """
     if poll.state != PollStatus.OPEN or poll.closes_at > ctx.now:
         return
     if multipart.is_large(poll) and (count_next_items(ctx.tx, poll) or count_whole_poll(ctx.tx, poll)):
-        outbox.cancel_jobs(ctx.tx, CLOSE_JOB, poll.key)  # This one may be due at the same moment.
+        # The running job may have the same due time as its successor.
+        outbox.cancel_jobs(ctx.tx, CLOSE_JOB, poll.key)
         outbox.schedule_job(ctx.tx, CLOSE_JOB, poll.key, ctx.now)
     else:
         close_poll(ctx, poll, None)
@@ -89,13 +99,16 @@ def renew_unreadable_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def plan_reminders(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Wake the planners of everybody who has not voted, including those who are away, so that the log has them."""
+    """Wake the notification planner of every voter who has not voted.
+
+    Absent voters are included, so that the delivery log records why they were not reminded.
+    """
     if poll.state == PollStatus.OPEN:
         delivery_log.wake_all(ctx.tx, participation.list_missing(ctx.tx, poll.id), ctx.now)
 
 
 def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Tell the opener that a poll's card was posted late, unless another channel had it in time."""
+    """Tell the proposer that a poll's card was posted late, unless another channel had it in time."""
     tx = ctx.tx
     if (
         not is_late(poll, ctx.now)
@@ -105,9 +118,9 @@ def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     ):
         return
     polls.get_row(tx, poll.id).late = True
-    asker = polls.opener_id(tx, poll)
-    if asker is not None:
-        delivery_log.wake(tx, asker, ctx.now, urgent=True)
+    proposer = polls.opener_id(tx, poll)
+    if proposer is not None:
+        delivery_log.wake(tx, proposer, ctx.now, urgent=True)
 
 
 def finalize_cancellation(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -121,6 +134,6 @@ def finalize_cancellation(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.visibility == Visibility.SECRET:
         secret_ballots.destroy(tx, poll.id)
     else:
-        tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
-        polls.get_row(tx, poll.id).result = result_json.dump_result(tally)
-        log_poll_event(ctx, poll, "poll.counted", None, members={"tally": result_json.to_audit_facts(tally)})
+        result = count(tx, poll, objections.summarize_objections(tx, poll.id))
+        polls.get_row(tx, poll.id).result = result_json.dump_result(result)
+        log_poll_event(ctx, poll, "poll.counted", None, members={"tally": result_json.to_audit_facts(result)})

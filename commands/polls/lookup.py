@@ -1,4 +1,4 @@
-"""How a poll is named, and which polls need somebody now."""
+"""Finding and suggesting polls."""
 
 from __future__ import annotations
 
@@ -27,72 +27,91 @@ _SHORT = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{PART})?)"
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
-    """A poll of this group, with the caller's place on its roll and their vote, in one query. A timer finds those of
-    all groups."""
-    found = None
+    """Return the poll that a short id or a button's key refers to.
+
+    One query also loads the caller's roll entry and vote. Jobs can find the polls of any group, and lock them.
+
+    Raises:
+        CommandError: The group has no such poll.
+    """
+    poll = None
     if ctx.request.actor is SystemActor.CLOCK:
-        found = polls.find_and_lock(ctx.tx, typed)
+        poll = polls.find_and_lock(ctx.tx, typed)
     elif is_key:
-        found = polls.find_by_key(ctx.tx, ctx.group.id, typed, ctx.person.id)
+        poll = polls.find_by_key(ctx.tx, ctx.group.id, typed, ctx.person.id)
     elif match := re.fullmatch(_SHORT, typed.strip()):
-        found = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id, match[2][1:])
-    if found is None:
+        poll = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id, match[2][1:])
+    if poll is None:
         text = Text("There is no poll “{typed}” in this group.", typed=typed)
         show = Button(Text("Show polls"), "poll list")
         raise not_found(Text("That poll is not in this group.") if is_key else text, show)
-    return found
+    return poll
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    """Open polls first, of these the ones that the reader has not voted on, then the newest."""
+    """Suggest polls that match a short id or words of the question.
+
+    Open polls come first, and among them those that need the caller's vote. Then the newest come first.
+    """
     if ctx.group_or_none is None:
         return ()
-    wanted = normalize_name(typed)
-    match = re.fullmatch(_SHORT, wanted.rstrip("."))
-    if match and "." in wanted:  # The parts of this one.
-        whole = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
-        parts = polls.list_items(ctx.tx, whole.id, ctx.person.id) if whole else ()
-        named = (part for part in parts if f"{part.part}.".startswith(f"{match[2]}."[1:]) and suits(part))
-        return [Suggestion(part.short, lists.label(part)) for part in islice(named, SUGGESTED)]
-    # An open one may be older than the newest.
+    query = normalize_name(typed)
+    match = re.fullmatch(_SHORT, query.rstrip("."))
+    if match and "." in query:  # A dot after a short id asks for the items of that poll.
+        parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
+        items = polls.list_items(ctx.tx, parent.id, ctx.person.id) if parent else ()
+        matching_items = (
+            item for item in items if f"{item.part}.".startswith(f"{match[2]}."[1:]) and suits(item)
+        )
+        return [Suggestion(item.short, lists.label(item)) for item in islice(matching_items, SUGGESTED)]
+    # Open polls are listed separately, because they may be older than the newest polls.
     by_id = {
         poll.id: poll
         for state in (PollStatus.OPEN, None)
         for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * SUGGESTED)
     }
-    fitting = [
+    matches = [
         poll
         for poll in by_id.values()
-        if not wanted
+        if not query
         or (match and str(poll.number).startswith(match[1]))
-        or poll.short.casefold().startswith(wanted)
-        or any(wanted in normalize_name(question) for question in in_all_languages(poll.question))
+        or poll.short.casefold().startswith(query)
+        or any(query in normalize_name(question) for question in in_all_languages(poll.question))
     ]
-    fitting = [poll for poll in fitting if suits(poll)]
-    fitting.sort(
+    matches = [poll for poll in matches if suits(poll)]
+    matches.sort(
         key=lambda poll: (poll.state != PollStatus.OPEN, poll.voted or poll.place is None, -poll.number)
     )
-    return [Suggestion(poll.short, lists.label(poll)) for poll in fitting[:SUGGESTED]]
+    return [Suggestion(poll.short, lists.label(poll)) for poll in matches[:SUGGESTED]]
 
 
 def list_polls_awaiting_vote(
     ctx: CommandContext[UnitOfWork], *, also_edited: bool = False
 ) -> tuple[list[tuple[Poll, str]], list[Poll]]:
-    """Polls on which the person has not voted, or somebody entered their vote: then they can look if it is right. Each
-    with the name of its group, if that is another one than here. And the polls that they asked for.
-    `also_edited`: also those where their vote counts, though a text has changed."""
+    """List the open polls that need the caller's attention, in all their groups.
+
+    These are polls in which they have not voted, or in which a vote was entered for them that they should check.
+
+    Args:
+        ctx: The caller's context.
+        include_edited: Whether to add polls whose text has changed although the caller's vote still counts.
+
+    Returns:
+        Those polls, each with its group's name ("" for the current group), and the open polls that the
+            caller proposed.
+    """
     if ctx.person.id is None:
         return [], []
-    on_roll, asked = polls.open_for(ctx.tx, ctx.person.id)
-    objected = participation.objected_to(ctx.tx, ctx.person.id) if on_roll else ()
-    waiting = [
+    on_roll, proposed = polls.open_for(ctx.tx, ctx.person.id)
+    objected_ids = participation.objected_to(ctx.tx, ctx.person.id) if on_roll else ()
+    awaiting = [
         (poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
         for poll in on_roll
         if (not poll.voted or (poll.place and poll.place.entered_by) or (also_edited and _is_edited(poll)))
         and ctx.now < poll.closes_at
-        and poll.id not in objected
+        and poll.id not in objected_ids
     ]
-    return waiting, asked
+    return awaiting, proposed
 
 
 def _is_edited(poll: Poll) -> bool:

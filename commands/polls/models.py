@@ -1,4 +1,4 @@
-"""The values from which `views` shows a poll."""
+"""Values, events and constants that the poll handlers and views share."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ DRAW: Final = "poll draw"
 REMINDER: Final = "poll reminder"
 
 MIN_DURATION_FOR_REMINDER = timedelta(days=1)
-"""A poll that is open for no longer than this has no reminder."""
+"""A poll has a reminder only if it is open for longer than this."""
 TIME_AFTER_RECOUNT = timedelta(days=1)
-"""How long a poll stays open at least after votes were taken out of it."""
+"""The minimum time that a poll stays open after voters were removed from it."""
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
 OPEN_JOB: Final = "poll start"
 CLOSE_JOB: Final = "poll expire"
@@ -44,210 +44,222 @@ FINALIZE_CANCELLATION_JOB: Final = "poll forget"
 
 @frozen(kw_only=True)
 class Edit:
-    """What became of the texts of a poll, for those who had voted."""
+    """A change to a poll's texts, as it is reported to those who had voted. Field names are stored as JSON keys."""
 
     was: Mapping[str, str | Sequence[str]] = field(default_factory=dict)
-    """The values that it changed, as they were: `question`, `options`, `text`, `link`."""
+    """The previous value of each changed text: `question`, `options`, `text` or `link`."""
     words: Sequence[Sequence[str]] = ()
-    """Of a correction: each word as it was, and as it is."""
+    """For a spelling correction, the old and the new form of each word."""
     language: str = ""
-    """The translation that it changed."""
+    """The language of the translation that changed, if any."""
     part: str = ""
+    """The number of the edited item, or "" if the poll itself was edited."""
     returns: bool = False
-    """It brought back a text for which there are votes."""
+    """Whether the edit restored an earlier text, so that the votes on that text count again."""
 
     def to_json(self) -> str:
+        """Serialise the edit for storage with a poll change."""
         return json.dumps(asdict(self), ensure_ascii=False)
 
     @staticmethod
     def from_json(stored: str) -> Edit:
+        """Parse the output of `to_json`. An empty string gives an empty edit."""
         return Edit(**json.loads(stored or "{}"))
 
 
 @frozen
 class CommentMailed(Event):
-    """A post on a mailing list comments on a poll. It claims to come from the caller. `post`: what it answers."""
+    """A post on a mailing list commented on a poll. The caller is its claimed, unverified sender."""
 
     poll: Poll
     text: str
     post: str
+    """The reference of the message that the post replies to."""
 
 
 @frozen
 class VoteChanged(Event):
-    """A vote objects for the reason `now`, or does not object any more (None); `was` is what it said before."""
+    """A vote was cast, changed or removed in a way that may raise or withdraw an objection."""
 
     poll: Poll
     participant: int
     was: str | None
+    """The reason of the previous vote if it was an objection, otherwise None."""
     now: str | None
+    """The reason of the new vote if it is an objection, otherwise None."""
 
 
 @frozen
 class ConsequenceDue(Event):
-    """A poll with a `purpose` is over, and a draw has broken its tie if it had one. The feature of that purpose acts.
+    """A poll with a `purpose` has ended, and any tie is broken. The feature that owns the purpose acts on it.
 
-    The call is in the poll's group, and has the last seat of who asked, which may have ended. If the feature cannot do
-    what was decided, it raises CommandError before it writes. The poll closes all the same, and shows the refusal's text.
-    Who asked gets it with its buttons. The text says what to do. It is kept for good, so it names nobody.
+    The context is in the poll's group and has the proposer's latest membership, which may have ended.
+
+    A listener that cannot carry out the result raises `CommandError` before it writes anything. The poll
+    still closes and shows the error's text, and the proposer also gets its buttons. The text should say
+    what to do next. It is stored permanently, so it must not name anyone.
     """
 
     poll: Poll
     ending: PollEnding
     winners: tuple[int, ...] = ()
-    """Of a ranking that passed: the answers that won, by their index in `poll.options`."""
+    """For a ranking that passed, the indexes in `poll.options` of the winning options."""
     is_quorate: bool = False
     """Whether enough members voted for the result to be a decision, whichever way it went."""
     passed_over: tuple[int, ...] = ()
-    """Of a ranking that passed: the answers that would have won but for a seat limit, by index."""
+    """For a ranking that passed, the indexes of the options that would have won but for a seat limit."""
     behind: tuple[tuple[int, ...], ...] = ()
-    """The others, the best first. Those that are equal stand together."""
+    """The indexes of the other options, best first. Tied options share a tuple."""
 
 
 @frozen
 class PollReopened(Event):
-    """A poll that was cancelled is about to go on. A feature may raise Refusal, before it writes."""
+    """A cancelled poll is about to reopen. A listener may prevent that by raising `CommandError` before it writes."""
 
     poll: Poll
 
 
 def is_over(poll: PollBase) -> bool:
+    """Return whether a poll is closed or cancelled."""
     return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
 
 @frozen
 class PollOutcome:
-    """What became of a question. All places show it with these words, and none has words of its own."""
+    """What became of a poll. Every card, list, page and email uses this wording."""
 
     word: LazyText
-    """Without a full stop: "Passed", "Nairobi", "Set aside on appeal"."""
+    """A short label without a full stop: "Passed", "Nairobi", "Set aside on appeal"."""
     text: LazyText
-    """The reason, in whole sentences of ours."""
+    """The reason for the outcome, in complete sentences written by the bot."""
     tone: Tone = Tone.OVER
     adopted: bool | None = None
-    """Whether the group has adopted it. None: it has not answered. A tie, advice, and what was set aside are no
-    answer."""
+    """Whether the group adopted the proposal. None if it gave no answer: a tie, a non-binding result, or a
+    decision that was set aside.
+    """
     why: Quote | None = None
-    """What the person wrote who declared it, set it aside or cancelled it. It may end without a full stop."""
+    """The words of the person who determined, set aside or cancelled it. They may lack a full stop."""
     levels: LazyText | None = None
-    """Which parts were declared at which level, where these differ: "Full consensus: 1 to 25. Consensus: 26."."""
+    """The items at each level of consensus, if the levels differ: "Full consensus: 1 to 25. Consensus: 26"."""
     decision: str = ""
-    """The id of the decision that came of it, such as D-1."""
+    """The short id of the resulting decision, such as D-1, or "" if there is none."""
     result: PollResult | None = None
-    """The counted votes, as far as this reader may see them."""
+    """The counted votes, as far as the viewer may see them."""
     stands_alone: bool = False
-    """It says all without its question: who was elected, and to what."""
+    """Whether the label makes sense without the question, as when it says who was elected to what."""
 
     def headline(self, question: TextArg) -> LazyText:
-        """For phones, and the subject of an e-mail: "Passed: Adopt the draft"."""
+        """Format a push notification or an email subject: "Passed: Adopt the draft"."""
         return (
             self.word if self.stands_alone else Text("{word}: {question}", word=self.word, question=question)
         )
 
     @property
     def line(self) -> StatusLine:
+        """The label and the explanation as a status line."""
         return StatusLine(Text("{word}.", word=self.word), self.text, self.tone)
 
     @property
     def blocks(self) -> tuple[Block, ...]:
-        """Word, reason, and what somebody wrote."""
+        """The status line, followed by the rationale if there is one."""
         return (self.line, self.why) if self.why else (self.line,)
 
     @property
     def brief(self) -> LazyText:
-        """For lists: "Passed.". The word alone would hide levels, so they follow."""
-        word = Text("{word}.", word=self.word)
-        return Text("{word} {text}", word=word, text=self.levels) if self.levels else word
+        """The label as a sentence, for lists: "Passed." Differing levels of consensus follow it."""
+        label = Text("{word}.", word=self.word)
+        return Text("{word} {text}", word=label, text=self.levels) if self.levels else label
 
     @property
     def full(self) -> LazyText:
-        """Word and reason in running text: "Passed. Yes: 5. No: 2."."""
+        """The label and the explanation as running text: "Passed. Yes: 5. No: 2"."""
         return Text("{word} {text}", word=Text("{word}.", word=self.word), text=self.text)
 
 
 @frozen(kw_only=True)
 class PollDetails:
-    """A poll as everybody may see it now."""
+    """Everything that views may show about a poll in its current state."""
 
     poll: Poll
     rules: PollRules
     opener: str
-    """Who asked, by name."""
     roll: tuple[RollSize, ...]
-    """Empty while nobody knows who will be on it."""
+    """The size of each stakeholder group on the roll. Empty until the poll opens."""
     voted: Mapping[str, int]
-    """How many of each stakeholder group have a vote that counts."""
+    """The number of counted votes in each stakeholder group."""
     needed: int
-    """How many must vote, as things stand. 0 once it is over."""
+    """The number of votes that the poll currently needs, or 0 unless it is open."""
     result: PollResult | None
-    """How it stands, or what came out; None while that is hidden."""
+    """The interim or final result, or None while it is hidden."""
     raised: PollObjections
-    """The objections against it."""
     is_forming: bool
-    """Whether who joins the group now can vote on it, too."""
+    """Whether someone who joins the group now can still vote in the poll."""
     is_translated: bool
-    """Whether the card shows a translation, in place of the text that counts."""
+    """Whether the card shows a translation instead of the authoritative text."""
     usually_binds: bool
-    """Whether polls bind in this group. Cards only say the exception."""
+    """Whether polls are normally binding in this group. Cards mention only the exception."""
     outcome: PollOutcome | None
-    """What became of it, once it is over."""
+    """The outcome, or None until the poll has ended."""
     last_time: PollOutcome | None
-    """Of an open check-in: what came of the round before, if somebody answered."""
+    """For an open check-in, the outcome of the previous round, if anyone voted in it."""
     changes: tuple[Change, ...]
     charter: int
-    """The version of the group's rules that it is held under; 0 for advice with rules of its own."""
+    """The version of the charter that governs the poll, or 0 for a non-binding poll with its own rules."""
     tie: PollTie | None
-    """The tie in which it ended, where a draw can break it or has."""
+    """The tie in which the poll ended, if a draw can break it or has done so."""
     declared: int
-    """How many declared an interest in it."""
+    """The number of members who declared an interest in the poll."""
     recused: int
-    """How many gave up their vote."""
     left: int
-    """How many left the channel during the vote."""
+    """The number of voters who left the channel during the vote."""
     heard: Heard | None
-    """The comments so far, where everybody is asked for them."""
+    """For a public comment period, the comments so far."""
     signed: Signed | None
-    """Who signed it so far, if it is a letter."""
+    """For an open letter, the signatures so far."""
     candidates: tuple[Candidate, ...] = ()
-    """Of an election."""
+    """The candidates, if the poll is an election."""
     handed: tuple[tuple[str, str], ...]
-    """Who handed it over to whom, by name."""
+    """The names of the previous and the new manager, for each reassignment."""
 
     @property
     def is_over(self) -> bool:
+        """Whether the poll is closed or cancelled."""
         return is_over(self.poll)
 
     @property
     def is_undone(self) -> bool:
-        """Whether the channel forgets it: as if it had never been asked."""
+        """Whether posting the poll was undone, so that its card is deleted."""
         return any(change.kind == ChangeKind.UNDONE for change in self.changes)
 
     @property
     def seats(self) -> int:
-        """How many can vote."""
+        """The number of people who can vote."""
         return sum(size.seats for size in self.roll)
 
     @property
     def turnout(self) -> int:
-        """How many have voted."""
+        """The number of people who have voted."""
         return sum(self.voted.values())
 
 
 @frozen
 class OwnVote:
-    """The reader's vote, and who votes for whom. `choice` is None without a vote, and empty for a secret vote
-    that is not shown."""
+    """The caller's own vote in a poll, with any recusal or alternate."""
 
     choice: str | None
+    """The stored choice. None if they have not voted, and "" for a secret vote that is not shown."""
     recused: bool = False
     instead: str = ""
-    """Who votes for the reader, if somebody does."""
+    """The name of the alternate who votes for the caller, if any."""
     stands_for: str = ""
-    """The person for whom the reader votes."""
+    """The name of the member for whom the caller votes as an alternate, if any."""
     changed: Sequence[LazyText] = ()
-    """What was edited since they voted."""
+    """Descriptions of the edits made since the caller voted."""
 
 
 def is_late(poll: PollBase, at: datetime) -> bool:
-    """Whether less than half of its time is left."""
+    """Return whether an open poll has less than half of its time left.
+
+    If its card is only posted by then, the proposer is offered an extension.
+    """
     return poll.state == PollStatus.OPEN and at - poll.opens_at > poll.closes_at - at

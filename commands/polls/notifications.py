@@ -1,4 +1,4 @@
-"""The messages that polls post. Each is written when it is sent, and says what is true then."""
+"""Channel messages and inbox items about polls. Messages are rendered when sent, so they are never stale."""
 
 from __future__ import annotations
 
@@ -40,16 +40,17 @@ from storage.session import UnitOfWork
 
 MOST_NEEDS = 10
 TOLD_FOR = timedelta(days=14)
-"""How long a failure stands in the inbox."""
+"""How long a result that could not be carried out stays in the inbox."""
 
 
 def poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The poll as it stands now."""
+    """Render a poll's card in its current state, or return None if the card should be deleted."""
     poll = polls.find_in_any_group(context.tx, context.subject)
     if poll is None:
         return None
     group = people.get_group(context.tx, poll.group_id)
-    with reading_in(group.reader.language):  # An answer that is called like a button stands beside it.
+    # Options that are named like a button are recognised in the group's language.
+    with reading_in(group.reader.language):
         return _card(context, poll, group)
 
 
@@ -58,16 +59,16 @@ def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> Mess
     if details.is_undone or (
         poll.is_check_in and details.is_over and poll_series.successor(context.tx, poll.id)
     ):
-        return None  # The card goes.
+        return None  # None deletes the card.
     if ChannelRef.parse(context.address).is_mailing_list:
-        parts = polls.list_items(context.tx, poll.id) if poll.parts else ()
-        return MessageContent(card.on_list(details, parts), group.reader, push=card.subject_on_list(poll))
+        items = polls.list_items(context.tx, poll.id) if poll.parts else ()
+        return MessageContent(card.on_list(details, items), group.reader, push=card.subject_on_list(poll))
     thread = _thread(context, poll)
     if poll.asks_everybody:
-        page = find_public_url(context.registry.web, poll, group)
-        shown = consultation.card(details, page)
+        url = find_public_url(context.registry.web, poll, group)
+        blocks = consultation.card(details, url)
         push = consultation.notification(poll)
-        return MessageContent(shown, group.reader, push=push, thread=thread, standing=_standing(details))
+        return MessageContent(blocks, group.reader, push=push, thread=thread, standing=_standing(details))
     return MessageContent(
         card.card(details),
         group.reader,
@@ -80,7 +81,11 @@ def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> Mess
 
 
 def _standing(details: PollDetails) -> Tone | None:
-    """Calls and letters are open, and then over: they do not pass. A poll is open until its outcome is declared."""
+    """Return the tone that labels a poll's post, or None for a check-in.
+
+    Public calls are open and then over, because they do not pass. A poll counts as open until its outcome
+    is determined.
+    """
     poll, outcome = details.poll, details.outcome
     if poll.is_check_in:
         return None
@@ -92,19 +97,25 @@ def _standing(details: PollDetails) -> Tone | None:
 
 
 def _thread(context: MessageContext[UnitOfWork], poll: Poll) -> str:
-    """A question stands where it was asked. A check-in begins no post in a forum: the next round would delete it, with
-    all that was said there."""
-    asked_in = ChannelRef.parse(poll.asked_in) if poll.asked_in else None
-    if asked_in is not None and str(asked_in.home) == context.address:
-        return asked_in.thread
+    """Return the thread for a poll's card: the one in which the question was asked, if any.
+
+    A check-in never starts a forum post, because the next round would delete the post and its discussion.
+    """
+    origin = ChannelRef.parse(poll.asked_in) if poll.asked_in else None
+    if origin is not None and str(origin.home) == context.address:
+        return origin.thread
     return context.tx.post_of_page(context.address) if poll.is_check_in else ""
 
 
 def result_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """What became of one or more polls, as a reply to the card of the first. Where somebody declares the outcome,
-    nothing is said before."""
-    told = polls.told_in(context.tx, context.subject)
-    return _announce(context, [poll for poll in told if pending_outcomes.of(context.tx, poll.id) is None])
+    """Render the outcomes of one or more polls as a reply to the card of the first.
+
+    Polls whose outcome has yet to be determined by a person are left out.
+    """
+    ended_polls = polls.told_in(context.tx, context.subject)
+    return _announce(
+        context, [poll for poll in ended_polls if pending_outcomes.of(context.tx, poll.id) is None]
+    )
 
 
 def _announce(context: MessageContext[UnitOfWork], told: list[Poll]) -> MessageContent | None:
@@ -121,12 +132,12 @@ def _announce(context: MessageContext[UnitOfWork], told: list[Poll]) -> MessageC
         people.get_group(tx, told[0].group_id).reader,
         push=announcement.notification(announced),
         answers=announced[0].card,
-        is_silent=True,  # Nobody has to act on it.
+        is_silent=True,  # A result needs no action, so it does not notify.
     )
 
 
 def draw(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """A draw is announced, and the same message says later what was drawn."""
+    """Render the announcement of a draw. Once the draw is made, the same message shows its result."""
     poll = polls.find_in_any_group(context.tx, context.subject)
     if poll is None:
         return None
@@ -141,46 +152,55 @@ def draw(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 
 
 def channel_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """One line that leads to the card. None, and so deleted, when the poll is over."""
+    """Render a reminder that links to a poll's card. Return None, which deletes it, unless the poll is open."""
     tx, poll = context.tx, polls.find_in_any_group(context.tx, context.subject)
     if poll is None or poll.state != PollStatus.OPEN:
         return None
     card = outbox.find_posted_card(tx, CARD, poll.key, context.address)
-    reader = people.get_group(tx, poll.group_id).reader
-    return MessageContent(announcement.reminder(poll, card), reader, push=notification(poll), answers=card)
+    locale = people.get_group(tx, poll.group_id).reader
+    return MessageContent(announcement.reminder(poll, card), locale, push=notification(poll), answers=card)
 
 
 def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Open polls that wait for this person's vote, in all their groups, the first to close first. Then those
-    that they asked for and can close, because everybody has voted."""
-    waiting, asked = list_polls_awaiting_vote(ctx, also_edited=True)
-    for poll, elsewhere in waiting:
+    """Yield inbox items for the polls that await the caller's vote, earliest deadline first.
+
+    They are followed by the caller's own polls whose card was posted late, or which can be closed because
+    everyone has voted.
+    """
+    awaiting, proposed = list_polls_awaiting_vote(ctx, also_edited=True)
+    for poll, other_group in awaiting:
         assert poll.place is not None, "the person is on the roll"
-        by = _name(ctx, poll, poll.place.entered_by) if poll.voted else ""
-        stands_for, changed = _name(ctx, poll, poll.place.stands_for), text_version.news_of_vote(ctx, poll)
-        if changed or by or not poll.voted:
-            yield lists.need(poll, elsewhere, entered_by=by, stands_for=stands_for, changed=changed)
-    incomplete = {poll.id for poll, _ in waiting if not poll.voted}
-    for poll in asked:
+        entered_by_name = _name(ctx, poll, poll.place.entered_by) if poll.voted else ""
+        alternate_for, edit_notices = (
+            _name(ctx, poll, poll.place.stands_for),
+            text_version.news_of_vote(ctx, poll),
+        )
+        if edit_notices or entered_by_name or not poll.voted:
+            yield lists.need(
+                poll, other_group, entered_by=entered_by_name, stands_for=alternate_for, changed=edit_notices
+            )
+    incomplete = {poll.id for poll, _ in awaiting if not poll.voted}
+    for poll in proposed:
         can_extend = not poll.extended and not office_votes.is_about_office(poll)
         if poll.late and can_extend and ctx.now < poll.closes_at:
             yield lists.came_late(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
         if (
             ctx.now < poll.closes_at
             and poll.id not in incomplete
-            and pending_voters.is_complete(ctx.tx, poll, ctx.now)  # In a large group it tells sooner.
+            # In a large group this is faster than the guard.
+            and pending_voters.is_complete(ctx.tx, poll, ctx.now)
             and passes_guard(must_be_complete, ctx, poll)
         ):
             yield lists.complete(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
 
 
 def _name(ctx: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
-    seat = memberships.find_by_number(ctx.tx, poll.group_id, number) if number else None
-    return seat.name if seat else ""
+    membership = memberships.find_by_number(ctx.tx, poll.group_id, number) if number else None
+    return membership.name if membership else ""
 
 
 def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Open polls that were handed over to the caller."""
+    """Yield an inbox item for each open poll that was reassigned to the caller."""
     if ctx.person.id is None:
         return
     for key in interests.handed_to(ctx.tx, ctx.person.id):
@@ -188,9 +208,9 @@ def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[Inb
         if poll is None or poll.state != PollStatus.OPEN:
             continue
         text = Text("You look after this now: {question}", question=Bold(poll.question))
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+        other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
         yield InboxItem(
-            with_group_name(elsewhere, text),
+            with_group_name(other_group, text),
             (make_poll_button(poll, Text("Details"), "poll show"),),
             due=poll.closes_at,
             names=True,
@@ -200,23 +220,23 @@ def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[Inb
 
 
 def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
+    """Yield an inbox item for each tie that the caller, as a facilitator, can break."""
     for tie in ties.waiting_for(ctx.tx, ctx.person.id, MOST_NEEDS) if ctx.person.id else ():
         poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
-        seat = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
-        if poll and seat and is_party(ctx.tx, poll, seat.number):
+        membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
+        if poll and membership and is_party(ctx.tx, poll, membership.number):
             continue
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
-        yield draws.to_break(tie, elsewhere)
+        other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
+        yield draws.to_break(tie, other_group)
 
 
 def list_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """What could not be done, why, and what to do."""
+    """Yield an inbox item for each recent result that could not be carried out, with the reason and remedy."""
     tx, person_id = ctx.tx, ctx.person.id
     for poll in consequences.failed_since(tx, person_id, ctx.now - TOLD_FOR) if person_id else ():
         if person_id in list_failure_recipients(tx, poll):
-            why, buttons = failure_of(poll)
-            text = Text("Not done: {question} {why}", question=Bold(poll.question), why=why)
+            reason, buttons = failure_of(poll)
+            text = Text("Not done: {question} {why}", question=Bold(poll.question), why=reason)
             yield InboxItem(
                 with_group_name(groups.get_other_group_name(tx, ctx.group_or_none, poll.group_id), text),
                 (*buttons, make_poll_button(poll, Text("Details"), "poll show")),

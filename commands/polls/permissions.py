@@ -1,4 +1,4 @@
-"""Who may do what with a poll now, and how changes get into the record."""
+"""Guards that decide who may do what with a poll. Handlers, menus and autocomplete share them."""
 
 from __future__ import annotations
 
@@ -48,24 +48,32 @@ _MANAGING = (
     "poll confirm",
     "poll strike",
 )
-"""The menu **Manage this poll**, in this order."""
+"""The commands in the menu "Manage this poll", in order."""
 FULL_DAY = timedelta(days=1)
-"""For so long everybody can vote at least, also when the result is certain."""
+"""How long a poll stays open while votes are missing, even if its result is certain."""
 PAUSE = timedelta(hours=24)
-"""Between two reminders of the same poll, at least."""
+"""The minimum time between two reminders of the same poll."""
 FINAL_VOTE_NOTICE = Text(
     "A secret vote that is cast through a coordinator’s link cannot be shown or changed."
 )
 
 
 def manages(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """Whether the caller asked, or facilitates."""
-    seat = ctx.membership_or_none
-    return seat is not None and (seat.number == poll.opener or seat.acts_as.rank >= Role.FACILITATOR.rank)
+    """Return whether the caller is the poll's proposer or a facilitator."""
+    membership = ctx.membership_or_none
+    return membership is not None and (
+        membership.number == poll.opener or membership.acts_as.rank >= Role.FACILITATOR.rank
+    )
 
 
 def require_can_manage(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others. A poll with a consequence nobody holds up but who asked."""
+    """Check that the caller may manage a poll.
+
+    Only the proposer manages a poll with a purpose, so that no facilitator can hold it up.
+
+    Raises:
+        CommandError: The caller is not a manager of the poll, or is not impartial.
+    """
     name = polls.opener_name(ctx.tx, poll)
     if not manages(ctx, poll):
         raise permission_denied(Text("Only {name} or a facilitator can change this poll.", name=name))
@@ -107,7 +115,7 @@ def require_not_about_office(poll: Poll) -> None:
 
 
 def must_be_whole(poll: Poll) -> None:
-    """Raises CommandError for a part: its time is that of the whole."""
+    """Check that a poll is not an item, because items share the schedule of their parent."""
     if poll.part_of is not None:
         raise CommandError(
             Text("All parts have the same time. Use {whole}.", whole=Code(short_id("P", poll.number)))
@@ -115,13 +123,21 @@ def must_be_whole(poll: Poll) -> None:
 
 
 def require_open(poll: Poll, at: datetime) -> None:
-    """Raises CommandError for a poll that is not open at this very moment."""
+    """Check that a poll accepts votes at a given time.
+
+    Args:
+        poll: The poll to check.
+        now: The time, timezone-aware. The deadline applies even if the closing job has not run yet.
+
+    Raises:
+        CommandError: The poll has not opened, was cancelled, or is past its deadline.
+    """
     if poll.state != PollStatus.OPEN or at >= poll.closes_at:
         raise not_open(poll)
 
 
 def must_take_votes(poll: Poll) -> None:
-    """Raises CommandError where everybody is asked for comments."""
+    """Check that a poll is a vote, and not a call for nominations, comments or signatures."""
     if poll.method == VotingMethod.NAMES:
         raise not_yet(poll)
     if poll.asks_everybody:
@@ -133,7 +149,7 @@ def must_take_votes(poll: Poll) -> None:
 
 
 def not_yet(call_for_names: Poll) -> CommandError:
-    """For what people try with a call for names, other than to stand."""
+    """Return the error for an attempt to vote on or sign a call for nominations."""
     if call_for_names.state != PollStatus.OPEN:
         return not_open(call_for_names)
     text = Text(
@@ -143,36 +159,38 @@ def not_yet(call_for_names: Poll) -> CommandError:
 
 
 def not_open(poll: Poll) -> CommandError:
-    """It has not begun, or is over."""
+    """Return the error that explains why a poll is not open: it is scheduled, cancelled or closed."""
     if poll.state == PollStatus.SCHEDULED:
         return CommandError(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
     if poll.state == PollStatus.WITHDRAWN:
         details = make_poll_button(poll, Text("Details"), "poll show")
         return CommandError(Text("This poll was cancelled."), buttons=(details,))
-    closed = min(poll.ended_at or poll.closes_at, poll.closes_at)
+    closed_at = min(poll.ended_at or poll.closes_at, poll.closes_at)
     show = make_poll_button(poll, Text("Show result"), "poll show")
     return CommandError(
-        Text("Too late: this poll closed {closed}.", closed=RelativeTime(closed)), buttons=(show,)
+        Text("Too late: this poll closed {closed}.", closed=RelativeTime(closed_at)), buttons=(show,)
     )
 
 
 def require_can_edit(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, and once it is over."""
+    """Check that a poll is scheduled or open, and that the caller may manage it."""
     if poll.state != PollStatus.SCHEDULED:
         require_open(poll, ctx.now)
     require_can_manage(ctx, poll)
 
 
 def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+    """Return whether a poll is open and the caller, for whom it was loaded, is on its roll."""
     return poll.state == PollStatus.OPEN and ctx.now < poll.closes_at and poll.place is not None
 
 
 def is_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+    """Return whether a poll has ended, so that it can be suggested for asking again."""
     return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
 
 def menu_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, ...]:
-    """What the caller can do with the poll now, for the menu."""
+    """List a button for each management command that the caller can currently run on a poll."""
     if not manages(ctx, poll):
         return ()
     buttons = []
@@ -181,23 +199,33 @@ def menu_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, .
     for path in _MANAGING:
         handler = ctx.registry.commands[path]
         if handler.takes(ctx, "poll", poll) and can_use(ctx, get_signature(handler.command)):
-            # These two could do without an answer, and would act at once.
-            window = {"window": "yes"} if path in ("poll amend", "poll withdraw") else {}
+            # Editing and cancelling have no required argument, so they would run without a form.
+            arguments = {"window": "yes"} if path in ("poll amend", "poll withdraw") else {}
             buttons.append(
-                make_poll_button(poll, handler.command.title or handler.command.description, path, **window)
+                make_poll_button(
+                    poll, handler.command.title or handler.command.description, path, **arguments
+                )
             )
     return tuple(buttons)
 
 
 def reject_choice(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
-    """Return what to raise for an invalid vote: a typed one opens the ballot, with the explanation on it."""
+    """Return what to raise for an invalid vote. A typed vote opens the ballot, with the explanation on it."""
     error = invalid_argument("choice", explanation)
     return FormRequired(VOTE, errors=error.faults) if ctx.is_typed else error
 
 
 def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, and where the words are not theirs to change: they name its
-    consequence, or minutes say that a meeting agreed on them."""
+    """Check that the caller may change the wording of a poll.
+
+    Args:
+        ctx: The caller's context.
+        poll: The poll or item to edit.
+
+    Raises:
+        CommandError: The caller cannot edit the poll, or its wording is fixed, because it states what will
+            be carried out or because the minutes record that a meeting agreed on it.
+    """
     require_can_edit(ctx, poll)
     if poll.purpose:
         raise CommandError(
@@ -210,7 +238,7 @@ def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def may_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, and where it got more time already."""
+    """Check that the caller may extend an open poll, which is possible once."""
     require_open(poll, ctx.now)
     must_be_whole(poll)
     require_can_manage(ctx, poll)
@@ -220,7 +248,7 @@ def may_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def may_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, and while the poll has to stay open."""
+    """Check that the caller may close a poll now, which before its deadline has further conditions."""
     if poll.state != PollStatus.OPEN:
         raise not_open(poll)
     must_be_whole(poll)
@@ -241,9 +269,16 @@ def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> 
 
 
 def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError unless an open poll can close early: everybody has voted or the missing votes change nothing, no
-    objection waits for an answer, and it was open for as long as the rules ask."""
-    tx, raised = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
+    """Check that an open poll may close before its deadline.
+
+    Everyone must have voted, or the missing votes must be unable to change the result. No objection may be
+    awaiting a response, voters must have had time to see recent changes, and the charter's minimum duration
+    must have passed. Polls with a purpose and calls to the public never close early.
+
+    Raises:
+        CommandError: The poll has to stay open. The message says why.
+    """
+    tx, objection_summary = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
     if poll.purpose:
         text = Text(
             "This poll changes something, so it stays open. It closes {closes}.",
@@ -258,18 +293,22 @@ def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(
             text, buttons=(make_poll_button(poll, Text("Cancel poll"), "poll withdraw", window="yes"),)
         )
-    missing = pending_voters.count(tx, poll, ctx.now)
+    pending_count = pending_voters.count(tx, poll, ctx.now)
     is_early = ctx.now - poll.opens_at < FULL_DAY
-    if missing and (is_early or raised.standing or multipart.is_large(poll) or not is_settled(tx, poll)):
+    if pending_count and (
+        is_early or objection_summary.standing or multipart.is_large(poll) or not is_settled(tx, poll)
+    ):
         raise CommandError(
             Plural(
                 "{n} person has not voted yet. This poll closes {closes}.",
                 "{n} people have not voted yet. This poll closes {closes}.",
-                n=missing,
+                n=pending_count,
                 closes=RelativeTime(poll.closes_at),
             )
         )
-    if raised.unanswered or (raised.standing and OBJECT in get_rules(poll).method.traits.stops):
+    if objection_summary.unanswered or (
+        objection_summary.standing and OBJECT in get_rules(poll).method.traits.stops
+    ):
         text = Text("An objection is open. This poll closes {closes}.", closes=RelativeTime(poll.closes_at))
         raise CommandError(text, buttons=(make_poll_button(poll, Text("Details"), "poll show"),))
     if poll.corrected_at is not None and ctx.now < (until := poll.corrected_at + time_to_read(tx, poll)):
@@ -285,26 +324,33 @@ def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     charter = load_charter(poll_charter.rules)
     minimum = charter.of(poll_charter.kind).minimum if poll_charter.applies else None
     if minimum and ctx.now - poll.opens_at < minimum:
-        earliest, why = ShortDateTime(poll.opens_at + minimum), source(charter, "minimum", poll_charter.kind)
+        earliest, citation = (
+            ShortDateTime(poll.opens_at + minimum),
+            source(charter, "minimum", poll_charter.kind),
+        )
         text = Text(
-            "The rules keep this poll open until {earliest} ({source}).", earliest=earliest, source=why
+            "The rules keep this poll open until {earliest} ({source}).", earliest=earliest, source=citation
         )
         raise CommandError(text)
 
 
 def _must_have_seen_parts(ctx: CommandContext[UnitOfWork], whole: Poll) -> None:
-    """Who answered other parts agrees to the rest by silence. Raises CommandError while they may not have seen one of these:
-    it was edited, or has come back."""
-    tx, length = ctx.tx, time_to_read(ctx.tx, whole)
-    for part in polls.list_items(tx, whole.id):
-        back = (each.at for each in polls.list_changes(tx, part.id) if each.kind == ChangeKind.REOPENED)
-        since = max(filter(None, (part.edited_at, *back)), default=None)
-        if part.ended_at or since is None or ctx.now >= since + length:
+    """Check that voters have had time to see every item that was edited or reopened.
+
+    Someone who voted on the other items agrees to such an item by silence.
+    """
+    tx, reading_time = ctx.tx, time_to_read(ctx.tx, whole)
+    for item in polls.list_items(tx, whole.id):
+        reopened_times = (
+            change.at for change in polls.list_changes(tx, item.id) if change.kind == ChangeKind.REOPENED
+        )
+        since = max(filter(None, (item.edited_at, *reopened_times)), default=None)
+        if item.ended_at or since is None or ctx.now >= since + reading_time:
             continue
-        if multipart.is_large(whole) or voted(tx, part) < voted(tx, whole):
-            until = ShortDateTime(min(since + length, whole.closes_at))
+        if multipart.is_large(whole) or voted(tx, item) < voted(tx, whole):
+            until = ShortDateTime(min(since + reading_time, whole.closes_at))
             text = Text(
-                "Part {part} changed. Voters can check it until {until}.", part=part.part, until=until
+                "Part {part} changed. Voters can check it until {until}.", part=item.part, until=until
             )
             raise CommandError(text)
 
@@ -314,12 +360,12 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
     Raises:
         CommandError: They do not manage it, it is over, or it is a vote about an office in which others have
-        taken part.
+            taken part.
     """
     require_can_edit(ctx, poll)
     if not office_votes.is_about_office(poll):
         return
-    has_candidates = any(each.stands for each in elections.list_candidates_for_poll(ctx.tx, poll))
+    has_candidates = any(candidate.stands for candidate in elections.list_candidates_for_poll(ctx.tx, poll))
     if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(ctx.tx, poll.id):
         text = Text(
             "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
@@ -330,14 +376,19 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, for a poll that was not cancelled by somebody, and when it is too late."""
+    """Check that the caller may reopen a poll.
+
+    Raises:
+        CommandError: They do not manage it, it was not cancelled by a person, it is too late, or another
+            poll on the same subject has opened.
+    """
     require_can_manage(ctx, poll)
     require_not_about_office(poll)
     if (
         poll.part_of is not None
-        and (whole := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
+        and (parent := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
     ):
-        require_open(whole, ctx.now)
+        require_open(parent, ctx.now)
     changes = polls.list_changes(ctx.tx, poll.id)
     kinds = {change.kind for change in changes}
     if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
@@ -354,15 +405,17 @@ def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
-    """For how long nobody could vote, over all times that it was cancelled."""
-    ended = [each.at for each in changes if each.kind in (ChangeKind.WITHDRAWN, ChangeKind.UNDONE)]
-    back = [each.at for each in changes if each.kind == ChangeKind.REOPENED]
-    pairs = zip(reversed(ended), reversed([*back, now]), strict=False)
+    """Return the total time for which a poll was cancelled, over all of its cancellations."""
+    cancelled_times = [
+        change.at for change in changes if change.kind in (ChangeKind.WITHDRAWN, ChangeKind.UNDONE)
+    ]
+    reopened_times = [change.at for change in changes if change.kind == ChangeKind.REOPENED]
+    pairs = zip(reversed(cancelled_times), reversed([*reopened_times, now]), strict=False)
     return sum((until - since for since, until in pairs), timedelta())
 
 
 def may_nudge(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, soon after the last reminder, and once everybody has voted."""
+    """Check that the caller may post a reminder: votes are missing, and the last one is not recent."""
     tx = ctx.tx
     must_take_votes(poll)
     require_open(poll, ctx.now)
@@ -381,7 +434,11 @@ def require_can_hand_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def open_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
-    """Raises CommandError unless the poll ended in a tie that waits to be broken."""
+    """Return the tie in which a poll ended, for the caller to break.
+
+    Raises:
+        CommandError: The poll has no unbroken tie, or the caller is not impartial.
+    """
     if poll.state != PollStatus.CLOSED:
         raise CommandError(Text("This poll is not closed yet, so it has no tie."))
     tie = ties.of(ctx.tx, poll.id)
@@ -401,10 +458,10 @@ def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
 
     Raises:
         CommandError: The caller's vote is final, or the poll is about an office, in which every coordinator
-        has a stake.
+            has a stake.
     """
-    place = poll.place
-    if place and place.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, place.seat_id):
+    voter = poll.place
+    if voter and voter.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, voter.seat_id):
         advice = Text("If you have not voted, tell the other members.")
         counted = Text(
             "{said} {sentence}", said=Text("Your secret vote is counted."), sentence=FINAL_VOTE_NOTICE

@@ -1,4 +1,4 @@
-"""The commands about reminders, as people type them."""
+"""Command declarations for reminders."""
 
 from datetime import datetime
 from enum import StrEnum
@@ -24,6 +24,8 @@ from storage.reminders import Reminder
 
 
 class To(StrEnum):
+    """Who is reminded: only the author, or everyone in the group's channels."""
+
     ME = "me"
     GROUP = "group"
 
@@ -88,7 +90,7 @@ class List(Command):
 
 
 class OfReminder(Command):
-    """What is done with one reminder."""
+    """Base class for commands that act on one reminder."""
 
     permission = Permission.OBSERVER
 
@@ -106,7 +108,7 @@ class Snooze(OfReminder):
     until: Annotated[
         datetime,
         DateTimeParam(
-            description=Text("when"), label=Text("When?"), purpose=DayBoundary.START, moves="comes_at"
+            description=Text("when"), label=Text("When?"), purpose=DayBoundary.START, moves="snooze_from"
         ),
     ]
 

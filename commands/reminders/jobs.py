@@ -1,4 +1,4 @@
-"""Scheduled work for reminders."""
+"""Scheduling and firing of reminders."""
 
 from __future__ import annotations
 
@@ -20,12 +20,16 @@ from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
 REJOIN_PERIOD = timedelta(days=30)
-"""A repeating reminder resumes if its author rejoins the group within this time."""
+"""How long a former member's recurring reminders are kept, in case they rejoin the group."""
 FIRE_JOB: Final = "reminder strike"
+"""The kind of the job that fires a reminder. It is stored, so changing it needs a migration."""
 
 
 def schedule_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
-    """Set the timer and the delivery log entry for the next occurrence, in place of earlier ones."""
+    """Schedule the job for `reminder.due_at`, replacing any earlier one, and update the delivery log.
+
+    Call this after every change of the due time. If the due time is None, the job is only cancelled.
+    """
     tx = ctx.tx
     outbox.cancel_jobs(tx, FIRE_JOB, reminder.key)
     held = delivery_log.find_held(tx, reminder.key)
@@ -40,37 +44,38 @@ def schedule_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> No
 def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     """Fire a due reminder and schedule its next occurrence.
 
-    Settings, quiet days and absences do not affect it. Occurrences missed during downtime are combined into one.
+    Notification settings, quiet days and absences do not hold it back. Occurrences missed during downtime
+    are combined into one. Nothing is sent in a closed group, or privately to an author who has left.
     """
     tx, now = ctx.tx, ctx.now
     people.lock_group(tx, reminder.group_id)
-    tx.refresh(reminder)  # It may have changed while this timer waited for the lock.
+    tx.refresh(reminder)  # The reminder may have changed while this job waited for the lock.
     if reminder.due_at is None or reminder.due_at > now:
         return
 
-    due_at = find_next_due_time(reminder, now)
+    next_due_at = find_next_due_time(reminder, now)
     entry = delivery_log.find_held(tx, reminder.key) or _make_log_entry(tx, reminder, reminder.due_at)
     person_id = notifications.person_of(tx, reminder.group_id, reminder.author)
     is_closed = people.get_group(tx, reminder.group_id).stage is GroupStatus.CLOSED
     if is_closed or (person_id is None and not reminder.for_group):
         delivery_log.save(tx, entry.as_dropped(Reason.NOT_A_MEMBER), now)
         is_kept = not is_closed and _has_left_recently(tx, reminder, now)
-        reminder.due_at = due_at if is_kept else None
+        reminder.due_at = next_due_at if is_kept else None
         schedule_reminder(ctx, reminder)
         return
 
-    entry = replace(entry, person_id=person_id)  # It may have been planned before they rejoined.
+    entry = replace(entry, person_id=person_id)  # The author may have rejoined since the entry was written.
     addresses = _list_addresses(tx, reminder, person_id)
-    message = enqueue_reminder(ctx, reminder, addresses) if addresses else ""
-    entries = [entry.as_queued(message, address, now) for address in addresses]
+    message_key = enqueue_reminder(ctx, reminder, addresses) if addresses else ""
+    entries = [entry.as_queued(message_key, address, now) for address in addresses]
     first, *others = entries or [entry.as_dropped(Reason.NO_ADDRESS)]
     delivery_log.save(tx, first, now)
     for other in others:  # Each further channel gets a log entry of its own.
         delivery_log.save(tx, replace(other, id=None), now)
 
     reminder.told_at = reminder.due_at
-    reminder.due_at = due_at
-    reminder.message = message
+    reminder.due_at = next_due_at
+    reminder.message = message_key
     schedule_reminder(ctx, reminder)
 
 
@@ -83,8 +88,8 @@ def _list_addresses(tx: UnitOfWork, reminder: Reminder, person_id: int | None) -
 
 
 def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
-    seat = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author)
-    return seat is not None and seat.until is not None and now - seat.until < REJOIN_PERIOD
+    membership = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author)
+    return membership is not None and membership.until is not None and now - membership.until < REJOIN_PERIOD
 
 
 def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:

@@ -1,4 +1,4 @@
-"""How reminders are found by what people type."""
+"""Finding and suggesting reminders."""
 
 from __future__ import annotations
 
@@ -16,16 +16,21 @@ from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
 SUGGESTED = 100
+"""The number of upcoming reminders that are searched for suggestions."""
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Reminder:
-    """A reminder of this group that the caller can see. A timer finds all."""
+    """Return the reminder that a short id such as "N-1", or the key of a button or job, refers to.
+
+    Raises:
+        CommandError: It does not exist in this group, or is another member's personal reminder.
+    """
     if is_key:
-        found = reminders.find_anywhere(ctx.tx, typed)
+        reminder = reminders.find_anywhere(ctx.tx, typed)
     else:
-        found = reminders.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "n"))
-    if found is not None and _is_visible(ctx, found):
-        return found
+        reminder = reminders.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "n"))
+    if reminder is not None and _is_visible(ctx, reminder):
+        return reminder
     raise not_found(Text("I cannot find this reminder. To see yours: {list}", list=Code("/reminder list")))
 
 
@@ -37,8 +42,12 @@ def _is_visible(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the upcoming reminders that the caller can see and whose id or text matches the input."""
     if ctx.membership_or_none is None:
         return ()
-    ahead = reminders.coming(ctx.tx, ctx.group.id, ctx.membership.number, SUGGESTED)
-    matches = filter_matches(ahead, typed, suits, lambda each: f"{each.short} {each.text}")
-    return [Suggestion(each.short, Text("{id} {text}", id=each.short, text=each.text)) for each in matches]
+    upcoming = reminders.coming(ctx.tx, ctx.group.id, ctx.membership.number, SUGGESTED)
+    matches = filter_matches(upcoming, typed, suits, lambda reminder: f"{reminder.short} {reminder.text}")
+    return [
+        Suggestion(reminder.short, Text("{id} {text}", id=reminder.short, text=reminder.text))
+        for reminder in matches
+    ]

@@ -1,4 +1,4 @@
-"""Module."""
+"""Outbox messages and inbox items for reminders."""
 
 from __future__ import annotations
 
@@ -18,46 +18,56 @@ from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
 MESSAGE = "reminder told"
+"""The kind of the outbox message that delivers due reminders."""
 UNDELIVERED_SHOWN = timedelta(days=8)
+"""How long a reminder that could not be delivered stays in the inbox."""
 
 
 def enqueue_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder, addresses: list[str]) -> str:
-    """Queue the reminder and return the key of its message.
+    """Queue a reminder for the given addresses, and return the key of its message.
 
-    Reminders of one group that are due together share a message, while it has room and no channel has it yet.
+    Reminders of one group that are due together share a message, as long as it has room and has not been
+    sent to any of the addresses.
     """
     tx = ctx.tx
     tx.write_deferred()
-    for unsent in reminders.list_unsent_messages(tx, MESSAGE, addresses[0]):
-        others = [other for other in reminders.told_in(tx, unsent) if other.id != reminder.id]
+    for unsent_key in reminders.list_unsent_messages(tx, MESSAGE, addresses[0]):
+        others = [other for other in reminders.told_in(tx, unsent_key) if other.id != reminder.id]
         has_room = len(others) < views.MOST and all(other.group_id == reminder.group_id for other in others)
-        if has_room and outbox.hold_back(tx, MESSAGE, unsent) == len(addresses):
-            return unsent
-    message = ctx.generate_key()
+        if has_room and outbox.hold_back(tx, MESSAGE, unsent_key) == len(addresses):
+            return unsent_key
+    message_key = ctx.generate_key()
     for address in addresses:
-        outbox.enqueue_message(tx, MESSAGE, message, address, ctx.now)
-    return message
+        outbox.enqueue_message(tx, MESSAGE, message_key, address, ctx.now)
+    return message_key
 
 
 def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the reminders of a message that have not been marked as done in the meantime."""
+    """Render a message with those of its reminders that have not been completed since it was queued.
+
+    Returns:
+        The content, or None if no reminder is left, the group is closed or the recipient is unknown.
+    """
     due = reminders.told_in(context.tx, context.subject)
     if not due:
         return None
     group = people.get_group(context.tx, due[0].group_id)
-    reader = people.reader_at(context.tx, context.address, group)
-    if group.stage is GroupStatus.CLOSED or reader is None:
+    locale = people.reader_at(context.tx, context.address, group)
+    if group.stage is GroupStatus.CLOSED or locale is None:
         return None
     return MessageContent(
         views.due_now(due, context.now),
-        reader,
+        locale,
         deleted_after=DAY if due[0].for_group else None,
         mentioned=frozenset(reminder.key for reminder in due),
     )
 
 
 def list_needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield the caller's recent reminders that no message could deliver. Only the inbox shows them."""
+    """Yield an inbox item for each of the caller's recent reminders that could not be delivered.
+
+    The notification planner gets none of them, because reminders send their own messages.
+    """
     if ctx.person.id is None or ctx.is_planning:
         return
     for reminder in reminders.list_undelivered(ctx.tx, ctx.person.id, ctx.now - UNDELIVERED_SHOWN):

@@ -1,4 +1,4 @@
-"""Module."""
+"""Permission checks and quotas for reminders."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
 MOST = 50
-"""Reminders that somebody may have set in one group."""
+"""The maximum number of upcoming reminders that a member may have in one group."""
 REMINDERS = DailyQuota(
     member=MOST,
     new=10,
@@ -25,6 +25,7 @@ REMINDERS = DailyQuota(
         list=Code("/reminder list"),
     ),
 )
+"""The limit on a member's upcoming reminders, which is lower for new members."""
 FOR_GROUP = DailyQuota(
     member=1,
     new=0,
@@ -43,6 +44,7 @@ FOR_GROUP = DailyQuota(
         )
     ),
 )
+"""The daily limit on reminders that are addressed to the whole group."""
 
 
 def can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
@@ -51,7 +53,11 @@ def can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
 
 
 def may_cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
-    """Check that the caller may edit or cancel the reminder."""
+    """Check that the caller may edit or cancel the reminder.
+
+    Raises:
+        CommandError: The caller is neither its author nor a coordinator.
+    """
     if not can_edit(ctx, reminder):
         raise permission_denied(Text("Only who set this reminder or a coordinator can change it."))
 

@@ -1,4 +1,4 @@
-"""Module."""
+"""Recurrence rules for reminders."""
 
 from __future__ import annotations
 
@@ -9,7 +9,11 @@ from storage.reminders import Reminder
 
 
 def find_next_due_time(reminder: Reminder, after: datetime) -> datetime | None:
-    """Return the next regular time of a repeating reminder, whether or not it is snoozed."""
+    """Return the first regular occurrence after a given time, ignoring any snooze.
+
+    Returns:
+        The occurrence in UTC, or None if the reminder does not recur or has no further occurrence.
+    """
     if not reminder.rhythm:
         return None
     return find_next_occurrence(Recurrence(reminder.rhythm), reminder.zone, after, reminder.anchor)

@@ -1,4 +1,4 @@
-"""What reminders look like: when they are set, when they come, and in a list."""
+"""Rendering of reminders: confirmations, due messages, inbox items and lists."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from bot.rendering.phrases import with_label
 from storage.reminders import Reminder
 
 MOST = 8
-"""Reminders in one message: Discord shows 40 parts."""
+"""The maximum number of reminders in one message. Discord allows 40 components in a message."""
 LATE = timedelta(hours=1)
-"""From here on a message says when it was due."""
+"""The delay after which a message mentions when the reminder was due."""
 UNREACHABLE = Paragraph(
     Text("I cannot send you private messages at present. If that fails, look in your inbox.")
 )
@@ -35,12 +35,12 @@ def _edit(reminder: Reminder) -> Button:
 
 def _buttons(reminder: Reminder) -> ButtonRow:
     done = _button(reminder, Text("Mark as done"), "reminder done")
-    later = _button(reminder, Text("Later"), "reminder snooze")
-    return ButtonRow(tuple(replace(each, about=verbatim(reminder.text)) for each in (done, later)))
+    snooze = _button(reminder, Text("Later"), "reminder snooze")
+    return ButtonRow(tuple(replace(button, about=verbatim(reminder.text)) for button in (done, snooze)))
 
 
 def _format_schedule(reminder: Reminder, reader_zone: str) -> LazyText:
-    """Describe when it is sent. A recurrence names its time zone if that is not the reader's."""
+    """Describe when a reminder fires. A recurrence names its time zone if it is not the viewer's."""
     if not reminder.rhythm:
         return _format_next_time(reminder)
     rule = Recurrence(reminder.rhythm).parts
@@ -54,17 +54,20 @@ def _format_next_time(reminder: Reminder) -> LazyText:
 
 
 def added(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
+    """Render the confirmation of a new or edited reminder, with Undo and Edit buttons."""
     stop = _button(reminder, Text("Stop"), "reminder cancel")
-    promise = _render_promise(reminder, _format_schedule(reminder, reader_zone))
-    return promise, ButtonRow((*make_inverse_buttons(stop.path, *stop.values), _edit(reminder)))
+    confirmation = _render_promise(reminder, _format_schedule(reminder, reader_zone))
+    return confirmation, ButtonRow((*make_inverse_buttons(stop.path, *stop.values), _edit(reminder)))
 
 
 def render_next_time(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
-    """Confirm the time of a reminder that was snoozed or restored, and its recurrence if it has one."""
-    promise = _render_promise(reminder, _format_next_time(reminder))
+    """Render the due time of a snoozed or restored reminder, and its recurrence if it has one."""
+    confirmation = _render_promise(reminder, _format_next_time(reminder))
     if not reminder.rhythm:
-        return (promise,)
-    return promise, Footnote(Text("It comes again {rhythm}.", rhythm=_format_schedule(reminder, reader_zone)))
+        return (confirmation,)
+    return confirmation, Footnote(
+        Text("It comes again {rhythm}.", rhythm=_format_schedule(reminder, reader_zone))
+    )
 
 
 def _render_promise(reminder: Reminder, due: LazyText) -> Paragraph:
@@ -74,34 +77,40 @@ def _render_promise(reminder: Reminder, due: LazyText) -> Paragraph:
 
 
 def ended(reminder: Reminder) -> tuple[Block, ...]:
+    """Render the confirmation that a reminder has been marked as done."""
     return (StatusLine(Text("Done:"), Text("{text}", text=reminder.text)),)
 
 
-# When they come
-
-
 def due_now(reminders: Sequence[Reminder], at: datetime) -> tuple[Block, ...]:
-    """All that are due, in one message."""
+    """Render reminders that have fired as one message, giving the due time of those that are late."""
     blocks: list[Block] = []
     for reminder in reminders:
         blocks.append(StatusLine(Text("Reminder:"), Text("{text}", text=reminder.text)))
         if reminder.told_at is not None and at - reminder.told_at > LATE:
             blocks.append(Footnote(Text("It was due {due}.", due=ShortDateTime(reminder.told_at))))
-        if not reminder.for_group:  # A line for everybody is nobody's task.
+        if not reminder.for_group:  # A group reminder is not one person's to complete or snooze.
             blocks.append(_buttons(reminder))
     return tuple(blocks)
 
 
 def need(reminder: Reminder) -> InboxItem:
+    """Build the inbox item for a reminder that could not be delivered."""
     text = with_label(Text("Reminder:"), reminder.text)
-    listed = make_button(Text("Details"), "reminder list", reminder.group_id)
-    return InboxItem(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at, page=listed)
+    details = make_button(Text("Details"), "reminder list", reminder.group_id)
+    return InboxItem(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at, page=details)
 
 
 def listed(
     reminders: Sequence[Reminder], changes: Collection[int], reader_zone: str, *, more: bool
 ) -> tuple[Block, ...]:
-    """`changes`: the ids of those that the reader may change."""
+    """Render a list of upcoming reminders with their schedules.
+
+    Args:
+        reminders: The reminders to show, in order.
+        editable_ids: The ids of those that get Stop and Edit buttons.
+        viewer_timezone: The IANA time zone of the member who sees the list.
+        has_more: Whether further reminders were left out.
+    """
     if not reminders:
         return (Paragraph(Text("You have no reminders.")),)
     blocks: list[Block] = [Heading(Text("My reminders"))]

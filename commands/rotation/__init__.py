@@ -1,4 +1,8 @@
-"""Rotations: a role goes round the stakeholder groups, fairly, and everybody can see why."""
+"""Rotation of facilitation and other roles across stakeholder groups.
+
+`rules/order.py` decides who is next, `handlers/planning.py` keeps the upcoming turns in line with that
+order, and `jobs.py` offers, starts and finishes each turn.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.ConfirmTurn, turns.confirm, {"turn": permissions.may_answer}),
         Handler(commands.Decline, turns.decline, {"turn": permissions.may_answer}),
         Handler(
-            commands.Swap,
+            commands.SwapTurn,
             turns.swap,
             {"turn": permissions.may_swap, "for": permissions.may_be_given_for},
             suits={"turn": lookup.is_next},

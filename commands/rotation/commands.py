@@ -1,4 +1,4 @@
-"""The commands about rotations, as people type them."""
+"""Command declarations for rotations."""
 
 from dataclasses import replace
 from datetime import datetime
@@ -43,7 +43,7 @@ MAX_SOURCES_LENGTH = 1000
 
 _rota = EntityParam("rota", description=Text("R-1, or its role"))
 _only_rota = replace(_rota, bare=True)
-"""It is the last one: a role of several words needs no quotes."""
+"""A rotation as the last argument, where a role of several words needs no quotes."""
 _turn = EntityParam("turn", description=Text("T-1"), label=Text("Which turn?"))
 _WHY = Text("Why?")
 
@@ -176,7 +176,7 @@ class Decline(Command):
     ] = ""
 
 
-class Swap(Command):
+class SwapTurn(Command):
     path = "rota swap"
     aliases = ("turn swap",)
     description = Text("Ask somebody to swap turns")

@@ -1,6 +1,7 @@
-"""The timers of a turn: people are asked, the turn begins, and ends.
+"""Scheduled work for turns: offering, starting and finishing them.
 
-A timer may be late, if the bot was down. What is past by then is not told."""
+Jobs run late after downtime. Members are not notified of what has already passed by then.
+"""
 
 from __future__ import annotations
 
@@ -19,41 +20,45 @@ from storage.session import UnitOfWork
 
 
 def offer_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """Ask the holder of a turn, or the backup, to confirm it. It also runs when a holder's absences change."""
+    """Replan a turn's rotation, so that its holders or its backup are asked to confirm.
+
+    This also runs when a holder's absence starts or ends during the turn.
+    """
     note_absences(ctx, turn)
     if people.get_group(ctx.tx, turn.group_id).stage is not GroupStatus.CLOSED:
         update_turns(ctx, turn.rota_id)
 
 
 def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """Begin a turn, or skip it if nobody holds it."""
-    tx, at = ctx.tx, ctx.now
+    """Start a turn and give its holders their roles. Skip it if it has none; cancel it in a closed group."""
+    tx, now = ctx.tx, ctx.now
     if not turn.is_ahead:
         return
     group = people.get_group(tx, turn.group_id)
     if group.stage is GroupStatus.CLOSED:
         cancel_timers(ctx, turn)
-        turns.to_change(tx, turn.id, at).state = TurnStatus.CANCELLED
+        turns.to_change(tx, turn.id, now).state = TurnStatus.CANCELLED
         return
     holders: list[int] = []
-    members = pools.members(tx, rotations.get_by_id(tx, turn.rota_id), at)
-    if turn.state != TurnStatus.PLANNED or at < turn.ends_at:  # Else nobody was ever asked about it.
+    members = pools.members(tx, rotations.get_by_id(tx, turn.rota_id), now)
+    # A turn missed entirely during downtime was never offered.
+    if turn.state != TurnStatus.PLANNED or now < turn.ends_at:
         update_turns(ctx, turn.rota_id, members)
-        holders = [each.participant for each in turns.get_by_id(tx, turn.id).holders]
+        holders = [holder.participant for holder in turns.get_by_id(tx, turn.id).holders]
     cancel_timers(ctx, turn)
-    turns.to_change(tx, turn.id, at).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
+    turns.to_change(tx, turn.id, now).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
     audit.log_event(
         ctx, "turn.began" if holders else "turn.skipped", turn, {"holders": list(holders)}, by=None
     )
     if holders:
         outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
         update_roles(ctx, group.id)
-        delivery_log.wake_participants(tx, group.id, holders, at)
+        delivery_log.wake_participants(tx, group.id, holders, now)
     update_turns(ctx, turn.rota_id, members)
 
 
 def finish_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """End a running turn, and take back its platform role."""
+    """Finish a running turn, and revoke its temporary role and platform role."""
     if turn.state == TurnStatus.RUNNING:
         turns.to_change(ctx.tx, turn.id, ctx.now).state = TurnStatus.OVER
         audit.log_event(ctx, "turn.ended", turn, by=None)
@@ -61,8 +66,8 @@ def finish_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
 
 
 def report_refused_role(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
-    """Tell the coordinators once if the platform refused to assign a rotation's role."""
+    """Notify the coordinators if the platform refused to assign a rotation's role."""
     group_id = rota.group_id
-    if any(each.key == rota.key for each in rotations.refused_badges(ctx.tx, group_id)):
-        for seat in memberships.list_coordinators(ctx.tx, group_id):
-            delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
+    if any(failure.key == rota.key for failure in rotations.refused_badges(ctx.tx, group_id)):
+        for coordinator in memberships.list_coordinators(ctx.tx, group_id):
+            delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)

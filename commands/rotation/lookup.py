@@ -1,4 +1,4 @@
-"""How rotations and turns are found by what people type."""
+"""Finding and suggesting rotations, turns and the members who can take them."""
 
 from __future__ import annotations
 
@@ -32,49 +32,61 @@ SUGGESTED = 25
 
 
 def find_rota(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation:
-    """A rotation of this group, by its id or its role."""
-    by_clock = ctx.request.actor is SystemActor.CLOCK
-    if is_key or by_clock:
-        found = rotations.by_key(ctx.tx, typed)
+    """Return the rotation that a short id such as "R-1", a role name or a key refers to.
+
+    Raises:
+        CommandError: The group has no such rotation, or several active ones have that role.
+    """
+    is_job = ctx.request.actor is SystemActor.CLOCK
+    if is_key or is_job:
+        rotation = rotations.by_key(ctx.tx, typed)
     elif number := parse_id_number(typed, "r"):
-        found = rotations.by_number(ctx.tx, ctx.group.id, number)
+        rotation = rotations.by_number(ctx.tx, ctx.group.id, number)
     else:
-        found = _by_role(ctx, typed)
-    if found is None or not (by_clock or found.group_id == ctx.group.id):
+        rotation = _by_role(ctx, typed)
+    if rotation is None or not (is_job or rotation.group_id == ctx.group.id):
         raise not_found(Text("There is no such rotation in this group."))
-    return found
+    return rotation
 
 
 def _by_role(ctx: CommandContext[UnitOfWork], typed: str) -> Rotation | None:
-    """The rotation of this role that runs, else the last one that did. Raises CommandError where several run."""
-    named = normalize_name(meant(" ".join(typed.split())))
+    """Return the role's active rotation, or else its latest. Raise `CommandError` if several are active."""
+    role = normalize_name(meant(" ".join(typed.split())))
     matches = [
-        rota for rota in rotations.list_rotations(ctx.tx, ctx.group.id) if normalize_name(rota.role) == named
+        rotation
+        for rotation in rotations.list_rotations(ctx.tx, ctx.group.id)
+        if normalize_name(rotation.role) == role
     ]
-    running = [rota for rota in matches if not rota.ended]
-    if len(running) > 1:
-        which = join_and(*(Code(rota.short) for rota in running))
-        raise CommandError(Text("Which one do you mean, {rotas}?", rotas=which), ErrorCode.MALFORMED)
-    return next(iter(running or matches[-1:]), None)
+    active = [rotation for rotation in matches if not rotation.ended]
+    if len(active) > 1:
+        short_ids = join_and(*(Code(rotation.short) for rotation in active))
+        raise CommandError(Text("Which one do you mean, {rotas}?", rotas=short_ids), ErrorCode.MALFORMED)
+    return next(iter(active or matches[-1:]), None)
 
 
 def find_turn(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Turn:
-    """A turn of this group. A timer finds those of all groups, and locks the group before it reads."""
-    by_clock = ctx.request.actor is SystemActor.CLOCK
-    if is_key or by_clock:
-        found = turns.by_key(ctx.tx, typed)
+    """Return the turn that a short id such as "T-1", or a key, refers to.
+
+    A job finds the turns of all groups, and locks the group before the turn is read.
+
+    Raises:
+        CommandError: The group has no such turn.
+    """
+    is_job = ctx.request.actor is SystemActor.CLOCK
+    if is_key or is_job:
+        turn = turns.by_key(ctx.tx, typed)
     else:
-        found = turns.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "t"))
-    if found is None or not (by_clock or found.group_id == ctx.group.id):
+        turn = turns.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "t"))
+    if turn is None or not (is_job or turn.group_id == ctx.group.id):
         raise not_found(Text("There is no such turn in this group."))
-    if by_clock:
-        people.lock_group(ctx.tx, found.group_id)
-        return turns.get_by_id(ctx.tx, found.id)
-    return found
+    if is_job:
+        people.lock_group(ctx.tx, turn.group_id)
+        return turns.get_by_id(ctx.tx, turn.id)
+    return turn
 
 
 def find_either(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation | Turn:
-    """T-5 is a turn; all else is a rotation."""
+    """Return a turn if the input is a turn's short id or key, and otherwise a rotation."""
     is_turn = (
         turns.by_key(ctx.tx, typed) if is_key else typed.strip()[:1] in "tT" and parse_id_number(typed, "t")
     )
@@ -82,43 +94,48 @@ def find_either(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Ro
 
 
 def public_until(thing: Rotation | Turn) -> datetime:
-    """When it ends. A rotation is shown as it is now, so it has no end."""
+    """Return the time at which the group must have been public for outsiders to see a turn or rotation.
+
+    For a turn this is its end. A rotation is always shown as it is now, so it gets the latest possible time.
+    """
     return thing.ends_at if isinstance(thing, Turn) else datetime.max.replace(tzinfo=UTC)
 
 
 def suggest_rotas(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """Those that run first."""
+    """Suggest the rotations whose id or role matches the input, active ones first."""
     if ctx.group_or_none is None:
         return ()
-    every = rotations.list_rotations(ctx.tx, ctx.group.id)
-    matches = filter_matches(every, typed, suits, lambda rota: " ".join((rota.short, *called(rota.role))))
-    matches.sort(key=lambda rota: rota.ended)
+    candidates = rotations.list_rotations(ctx.tx, ctx.group.id)
+    matches = filter_matches(
+        candidates, typed, suits, lambda rotation: " ".join((rotation.short, *called(rotation.role)))
+    )
+    matches.sort(key=lambda rotation: rotation.ended)
     return [
-        Suggestion(rota.short, Text("{rota} {role}", rota=rota.short, role=verbatim(rota.role)))
-        for rota in matches[:SUGGESTED]
+        Suggestion(rotation.short, Text("{rota} {role}", rota=rotation.short, role=verbatim(rotation.role)))
+        for rotation in matches[:SUGGESTED]
     ]
 
 
 def suggest_turns(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """The reader's own first, then the next ones. A day names the turns that it lies in."""
+    """Suggest running and upcoming turns, the caller's own first. A date matches the turns that include it."""
     if ctx.group_or_none is None:
         return ()
     number = ctx.membership_or_none.number if ctx.membership_or_none else 0
-    every = turns.ending_after(ctx.tx, ctx.group.id, ctx.now)
-    coming = (turn for turn in every if turn.is_ahead or turn.state == TurnStatus.RUNNING)
+    candidates = turns.ending_after(ctx.tx, ctx.group.id, ctx.now)
+    remaining = (turn for turn in candidates if turn.is_ahead or turn.state == TurnStatus.RUNNING)
     day = _day(ctx, typed)
-    coming = (turn for turn in coming if day is None or turn.starts_at <= day < turn.ends_at)
-    matches = filter_matches(coming, "" if day else typed, suits, lambda turn: turn.short)
+    remaining = (turn for turn in remaining if day is None or turn.starts_at <= day < turn.ends_at)
+    matches = filter_matches(remaining, "" if day else typed, suits, lambda turn: turn.short)
     matches.sort(key=lambda turn: turn.holder(number) is None)
     return [Suggestion(turn.short, views.suggested(turn)) for turn in matches[:SUGGESTED]]
 
 
 def _day(ctx: CommandContext[UnitOfWork], typed: str) -> datetime | None:
-    """Its end. Of `next week`, the first day tells the turn."""
+    """Parse the input as a date, or return None. A range such as "next week" means its first day."""
     if not is_date(typed):
         return None
     with suppress(ConversionError):
@@ -127,7 +144,11 @@ def _day(ctx: CommandContext[UnitOfWork], typed: str) -> datetime | None:
 
 
 def member_of(ctx: CommandContext[UnitOfWork], rota_id: int, number: int) -> PoolMember:
-    """A member who could have a turn. Raises CommandError for observers, staff, and members without a stakeholder group."""
+    """Return the member with this participant number as a candidate for turns.
+
+    Raises:
+        CommandError: They cannot vote, or lack a stakeholder group in a group that has them.
+    """
     member = pools.member(ctx.tx, rotations.get_by_id(ctx.tx, rota_id), ctx.now, number)
     if member is not None:
         return member
@@ -137,12 +158,15 @@ def member_of(ctx: CommandContext[UnitOfWork], rota_id: int, number: int) -> Poo
 
 
 def find_member(ctx: CommandContext[UnitOfWork], turn: Turn, who: PersonRef) -> PoolMember:
-    """The member who was named for this turn. Raises CommandError for people outside the group, and for somebody who has the
-    turn already or is away when it begins."""
-    seat = memberships.find_member(ctx.tx, who.seat_id) if who.seat_id is not None else None
-    if seat is None:
+    """Return the member who was named to take a turn, checking that they are available.
+
+    Raises:
+        CommandError: They are not a member, cannot take turns, already hold this turn, or are away when it starts.
+    """
+    membership = memberships.find_member(ctx.tx, who.seat_id) if who.seat_id is not None else None
+    if membership is None:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=ctx.group.name))
-    member = member_of(ctx, turn.rota_id, seat.number)
+    member = member_of(ctx, turn.rota_id, membership.number)
     if turn.holder(member.number):
         raise CommandError(Text("{name} has this turn already.", name=member.name))
     if until := member.away_until(max(turn.starts_at, ctx.now)):
@@ -151,7 +175,11 @@ def find_member(ctx: CommandContext[UnitOfWork], turn: Turn, who: PersonRef) -> 
 
 
 def is_next(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
-    """Whether it is the caller's next turn. They mean that one if they name none."""
-    ahead = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
-    own = (each.id for each in ahead if each.is_ahead and each.holder(ctx.membership.number))
-    return next(own, 0) == turn.id
+    """Return whether this is the caller's next turn, which is the one to swap if they name none."""
+    candidates = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
+    own_ids = (
+        candidate.id
+        for candidate in candidates
+        if candidate.is_ahead and candidate.holder(ctx.membership.number)
+    )
+    return next(own_ids, 0) == turn.id

@@ -1,4 +1,4 @@
-"""Module."""
+"""Guards for rotations and turns, shared by handlers, buttons and autocomplete."""
 
 from __future__ import annotations
 
@@ -13,16 +13,19 @@ from storage.session import UnitOfWork
 
 
 def must_run(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
+    """Check that the rotation has not ended."""
     if rota.ended:
         raise CommandError(Text("This rotation has ended."))
 
 
 def may_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """Check that the turn is upcoming or still running, so that its holders can be replaced."""
     if not (turn.is_ahead or turn.state == TurnStatus.RUNNING) or ctx.now >= turn.ends_at:
         raise CommandError(Text("Too late: this turn is over, or was cancelled."))
 
 
 def may_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """Check that the caller can currently accept or decline the turn."""
     if question(turn, ctx.membership.number, ctx.now) is None:
         _require_upcoming(ctx, turn)
         if ctx.is_undo:
@@ -31,14 +34,14 @@ def may_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
 
 
 def may_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """People can swap only their own turn, before it begins."""
+    """Check that the turn is the caller's own and has not started."""
     _require_upcoming(ctx, turn)
     if turn.holder(ctx.membership.number) is None:
         raise CommandError(Text("This is not your turn."))
 
 
 def may_be_given_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """A turn of somebody else that they could give in return for one of the caller's."""
+    """Check that the turn is another member's and has not started, so that it can be had in exchange."""
     _require_upcoming(ctx, turn)
     if turn.holder(ctx.membership.number) or not turn.holders:
         raise CommandError(Text("This is your own turn, or nobody's."))

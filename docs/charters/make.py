@@ -1,7 +1,7 @@
-"""Writes a page for each charter, from its data, in the words of the chat.
+"""Generator of a documentation page for each charter preset, worded as in the chat.
 
-.venv/bin/python -m docs.charters.make
-"""  # noqa: INP001 - a folder of documents, not a package
+Run it with `.venv/bin/python -m docs.charters.make`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _MARKUP, _READER = PlainMarkup(), UserLocale()
 
 
 def page(charter: Charter) -> str:
-    """The page of one charter, as Markdown."""
+    """Render a charter's documentation page as Markdown."""
     lines = [f"# {charter.title}", "", f"In Convenor: `/group charter preset:{charter.preset}`", ""]
     for block in overview.all_terms(charter):
         lines += _block(block)
@@ -31,8 +31,8 @@ def page(charter: Charter) -> str:
 
 def _block(block: Block) -> Iterator[str]:
     match block:
-        case Paragraph(words):
-            yield from (_said(words), "")
+        case Paragraph(text):
+            yield from (_said(text), "")
         case FieldList(rows):
             yield from (f"- **{_said(label)}**: {_said(value)}" for label, value in rows)
             yield ""
@@ -45,6 +45,7 @@ def _said(words: LazyText) -> str:
 
 
 def main() -> None:
+    """Write the page of every charter preset."""
     for name, charter in presets().items():
         (FOLDER / f"{name}.md").write_text(page(charter), encoding="utf-8")
 

@@ -1,7 +1,7 @@
-"""Draws messages as Discord shows them, from the components that Discord really gets.
+"""Generator of an SVG picture of a poll card, drawn from the components that are sent to Discord.
 
-.venv/bin/python -m docs.pictures.discord
-"""  # noqa: INP001 - a folder of documents, not a package
+Run it with `.venv/bin/python -m docs.pictures.discord`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -22,25 +22,26 @@ Json = dict[str, Any]
 
 
 def main() -> None:
+    """Write the Discord pictures."""
     written(pictures())
 
 
 def pictures() -> dict[str, str]:
-    """Each picture by the name of its file."""
+    """Render the Discord pictures as SVG, keyed by file name."""
     return {"discord-card.svg": _drawn("A card of a poll on Discord", asyncio.run(_shown()))}
 
 
 async def _shown() -> Sequence[Json]:
-    """The components of a card on which somebody voted."""
-    async with staged() as stage:
-        view = await with_a_card(stage)
-        return posted(view, 1).view().to_components()
+    """Return the Discord components of a poll card that has some votes."""
+    async with staged() as simulation:
+        content = await with_a_card(simulation)
+        return posted(content, 1).view().to_components()
 
 
 def _drawn(title: str, components: Sequence[Json]) -> str:
-    sheet = Sheet(title, DISCORD)
-    _draw(components, sheet)
-    return sheet.drawn(components[0]["accent_color"])
+    canvas = Sheet(title, DISCORD)
+    _draw(components, canvas)
+    return canvas.drawn(components[0]["accent_color"])
 
 
 def _draw(components: Sequence[Json], sheet: Sheet) -> None:
@@ -50,33 +51,33 @@ def _draw(components: Sequence[Json], sheet: Sheet) -> None:
                 _draw(component["components"], sheet)
             case ComponentType.text_display:
                 for line in component["content"].split("\n"):
-                    words = list(_words(line.removeprefix("### ")))
+                    spans = list(_words(line.removeprefix("### ")))
                     if line.startswith("-# "):
-                        sheet.small("".join(text for _, text in words).removeprefix("-# "))
+                        sheet.small("".join(text for _, text in spans).removeprefix("-# "))
                     elif line.startswith("### "):
-                        sheet.heading("".join(text for _, text in words))
+                        sheet.heading("".join(text for _, text in spans))
                     elif line:
-                        sheet.line(words)
+                        sheet.line(spans)
                 sheet.gap(6)
             case ComponentType.action_row:
                 sheet.buttons([button["label"] for button in component["components"]])
             case other:
-                raise ValueError(f"nobody draws {other}")
+                raise ValueError(f"cannot draw {other}")
 
 
 def _words(line: str) -> Iterator[Words]:
-    """A line of Discord's markup; a moment as a reader in UTC sees it."""
+    """Split a line of Discord markup into styled spans. Timestamps are shown in UTC."""
     end = 0
-    for found in _MARKED.finditer(line):
-        yield Style.PLAIN, line[end : found.start()]
-        escaped, bold, code, moment, form = found.groups()
-        if moment:
-            at = datetime.fromtimestamp(int(moment), UTC)
-            in_days = f"in {(at - START).days} days"
-            yield Style.PLAIN, in_days if form == "R" else f"{at.day} {at:%B %Y %H:%M}"
+    for match in _MARKED.finditer(line):
+        yield Style.PLAIN, line[end : match.start()]
+        escaped, bold, code, timestamp, time_style = match.groups()
+        if timestamp:
+            instant = datetime.fromtimestamp(int(timestamp), UTC)
+            in_days = f"in {(instant - START).days} days"
+            yield Style.PLAIN, in_days if time_style == "R" else f"{instant.day} {instant:%B %Y %H:%M}"
         else:
             yield (Style.BOLD, bold) if bold else (Style.CODE, code) if code else (Style.PLAIN, escaped)
-        end = found.end()
+        end = match.end()
     yield Style.PLAIN, line[end:]
 
 

@@ -1,8 +1,8 @@
-"""Takes pictures of a poll and of its group on a phone, in the longest language and in one that is read from the right.
-An e-mail in the latter is the last one.
+"""Generator of phone screenshots in Russian, the longest language, and Arabic, which is right-to-left.
 
-.venv/bin/python -m docs.pictures.languages
-"""  # noqa: INP001 - a folder of documents, not a package
+It captures a poll's page and its group's page in both languages, and an email in Arabic. Run it with
+`.venv/bin/python -m docs.pictures.languages`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -41,39 +41,41 @@ SAID = {
         '/poll open "هل نرسل مسودة التقرير إلى المجلس؟" closes:"in 7 days"',
     ),
 }
+"""The commands that create a public group with a poll, by language."""
 PAGES = {"poll": "/group/P-1", "group": "/group"}
 
 
 @asynccontextmanager
 async def site(language: str) -> AsyncIterator[str]:
-    """Where a group that speaks this language has its pages."""
-    async with staged() as stage:
+    """Serve the pages of a sample group in the given language, and yield the site's base URL."""
+    async with staged() as simulation:
         for line in SAID[language]:
             if line.startswith("/poll"):
-                await stage.passes(timedelta(hours=49))  # Then everybody can read the group.
-            step = await stage.says("ana", line, MAIN)
-            assert step.ok, f"{line}\n{step.text}"
-        assert isinstance(stage.app, App)
+                # The group becomes public only after a waiting period.
+                await simulation.passes(timedelta(hours=49))
+            result = await simulation.says("ana", line, MAIN)
+            assert result.ok, f"{line}\n{result.text}"
+        assert isinstance(simulation.app, App)
         server = Server("127.0.0.1", free_port())
         await server.start()
-        server.serve("GET", "/*", Pages(stage.app.engine, "https://forum.example.org").answer)
+        server.serve("GET", "/*", Pages(simulation.app.engine, "https://forum.example.org").answer)
         yield f"http://127.0.0.1:{server.port}"
         await server.stop()
 
 
 async def _letter(folder: Path) -> Path:
-    """The e-mail that tells of a poll, as a page."""
-    async with opened(f"sqlite:///{folder}/site.db") as there:
-        await founded(there)
-        await joins(there, there.visitor())
-        await there.world.person("ana").says("/group set language:ar")
-        await there.world.person("ana").says('/poll open "هل نجتمع يوم الاثنين؟" closes:"in 5 days"')
-        await there.world.passes(days=1)
-        (letter,) = there.letters.take()
-    page = letter.get_body(("html",))
-    assert page is not None
+    """Write the HTML of an Arabic email that announces a poll to a file, and return its path."""
+    async with opened(f"sqlite:///{folder}/site.db") as test_site:
+        await founded(test_site)
+        await joins(test_site, test_site.visitor())
+        await test_site.world.person("ana").says("/group set language:ar")
+        await test_site.world.person("ana").says('/poll open "هل نجتمع يوم الاثنين؟" closes:"in 5 days"')
+        await test_site.world.passes(days=1)
+        (email,) = test_site.letters.take()
+    body = email.get_body(("html",))
+    assert body is not None
     file = folder / "letter.html"
-    file.write_text(str(page.get_content()), "utf-8")
+    file.write_text(str(body.get_content()), "utf-8")
     return file
 
 
@@ -81,9 +83,9 @@ async def _taken(chromium: str, folder: Path) -> None:
     async with async_playwright() as driver:
         browser = Browser(await driver.chromium.connect_over_cdp(chromium))
         for language in SAID:
-            async with site(language) as address:
+            async with site(language) as base_url:
                 for name, path in PAGES.items():
-                    await take(browser, f"{name}-{language}", address + path, WIDTH, language)
+                    await take(browser, f"{name}-{language}", base_url + path, WIDTH, language)
         await take(browser, "e-mail-ar", (await _letter(folder)).as_uri(), WIDTH, "ar")
 
 

@@ -1,9 +1,8 @@
-"""Draws the pictures of the documentation, from what the terminal really says.
+"""Generator of the documentation's terminal pictures, drawn from the console's real output.
 
-    .venv/bin/python -m docs.pictures.make
-
-Each `.play` file in this folder is played on a fresh database, and becomes an `.svg` beside it.
-"""  # noqa: INP001 - a folder of documents, not a package
+Each `.play` script in this directory is run on a fresh database and saved as an `.svg` file beside it. Run
+the generator with `.venv/bin/python -m docs.pictures.make`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -34,15 +33,15 @@ FOLDER = Path(__file__).parent
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 FONT = "ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', 'Liberation Mono', monospace"
 SIZE, ADVANCE, LINE = 14, 8.4, 19
-"""Pixels: of the letters, from one to the next, and from one line to the next."""
+"""The font metrics, in pixels."""
 EDGE, BAR = 22, 36
-"""Pixels around the text, and of the bar above it."""
+"""The space around the text and the height of the title bar, in pixels."""
 LEFT_OUT = "  …"
-"""Stands where something was said that is not drawn."""
+"""The line that replaces output which is not drawn."""
 
 
 class Draws(StrEnum):
-    """How much of a step is drawn."""
+    """How much of a script's step is drawn: nothing, its input, also the reply, or also the posts."""
 
     NOTHING = "nothing"
     WORDS = "words"
@@ -51,7 +50,7 @@ class Draws(StrEnum):
 
 
 class Ink(StrEnum):
-    """Each reaches 7:1 on the background, and no colour says anything by itself."""
+    """The colours of terminal text. Each has a contrast of at least 7:1, and none carries meaning alone."""
 
     TYPED = "#f2d08a"
     SAID = "#e6e9ee"
@@ -63,20 +62,21 @@ BACKGROUND, FRAME, LIGHT = "#14181f", "#262e3a", "#5c6878"
 
 @frozen
 class Drawn:
-    """One line of a terminal."""
+    """One line of terminal text and its colour."""
 
     text: str
     ink: Ink
 
 
 def main() -> None:
+    """Write the picture of every `.play` script."""
     for play in sorted(FOLDER.glob("*.play")):
         play.with_suffix(".svg").write_text(draw(play), encoding="utf-8")
         print(f"drawn: {play.with_suffix('.svg').name}")
 
 
 def draw(play: Path) -> str:
-    """The picture of a conversation, as SVG."""
+    """Run a `.play` script and render its transcript as SVG."""
     command = f"$ convenor play docs/pictures/{play.name} --start {START:%Y-%m-%dT%H:%MZ}"
     script = play.read_text(encoding="utf-8")
     title = script.partition("\n")[0].removeprefix("# ")
@@ -85,67 +85,67 @@ def draw(play: Path) -> str:
 
 
 def text_of(picture: str) -> list[str]:
-    """The lines that a picture shows, without the blanks around them."""
+    """Extract the lines of text from a terminal picture."""
     return [unescape(line) for line in re.findall(r"<text [^>]*>(.*?)</text>", picture)]
 
 
 @asynccontextmanager
 async def staged() -> AsyncIterator[Simulation]:
-    """A bot with a database of its own, on which nothing has been said yet."""
+    """Yield a simulation with an empty temporary database and a virtual clock."""
     with tempfile.TemporaryDirectory() as folder:
 
-        def make(gateways: Mapping[str, Gateway], clock: Clock) -> App:
+        def make_app(gateways: Mapping[str, Gateway], clock: Clock) -> App:
             return build(f"sqlite:///{folder}/picture.db", gateways, clock=clock, card_rest=timedelta(0))
 
-        stage = Simulation(make, VirtualClock(START))
-        await stage.open()
+        simulation = Simulation(make_app, VirtualClock(START))
+        await simulation.open()
         try:
-            yield stage
+            yield simulation
         finally:
-            await stage.close()
+            await simulation.close()
 
 
 async def with_a_card(stage: Simulation) -> MessageContent:
-    """A group with one poll in which some of them have voted; the poll's card."""
-    for typed in (
+    """Create a group with a poll in which four members have voted, and return the poll's card."""
+    for command in (
         '/group create "Internet Access WG" rules:balanced',
         "/member import @ana, technical community | @ben, government | @chloe, government | @diego, private sector",
         "/member import @esra, private sector | @femi, civil society | @gita, civil society",
         '/poll open "Send the draft report to the board?" closes:"in 7 days"',
     ):
-        await stage.says("ana", typed, MAIN)
+        await stage.says("ana", command, MAIN)
     for name in ("ana", "ben", "chloe", "diego"):
         await stage.presses(name, "Yes", "P-1")
-    return next(one.view for one in stage.recorder.messages.values() if "P-1" in one.text)
+    return next(message.view for message in stage.recorder.messages.values() if "P-1" in message.text)
 
 
 async def _played(script: str) -> list[Drawn]:
-    async with staged() as stage:
-        return [line async for line in _lines(stage, script)]
+    async with staged() as simulation:
+        return [line async for line in _lines(simulation, script)]
 
 
 async def _lines(stage: Simulation, script: str) -> AsyncIterator[Drawn]:
-    draws = last = Draws.POSTS
-    left_out = False
-    for written in script.split("\n"):
-        if asked := re.fullmatch(r"# picture: (\w+)", written):
-            draws = Draws(asked[1])
-        for line in parse_script(written)[0]:
+    detail = last_detail = Draws.POSTS
+    has_omitted = False
+    for source_line in script.split("\n"):
+        if directive := re.fullmatch(r"# picture: (\w+)", source_line):
+            detail = Draws(directive[1])
+        for line in parse_script(source_line)[0]:
             step = await perform(stage, line)
-            shown = _shown(step, draws)
-            if shown is not None:
-                if left_out and draws is not last:
+            visible = _shown(step, detail)
+            if visible is not None:
+                if has_omitted and detail is not last_detail:
                     yield Drawn(LEFT_OUT, Ink.PLACE)
-                    left_out = False
-                last = draws
+                    has_omitted = False
+                last_detail = detail
                 channel = line.channel if isinstance(line, Says) else MAIN
-                for text in transcript(shown, channel, first=False).removesuffix("\n").split("\n"):
+                for text in transcript(visible, channel, first=False).removesuffix("\n").split("\n"):
                     yield Drawn(text, _ink(text))
-            left_out = left_out or shown != step
+            has_omitted = has_omitted or visible != step
 
 
 def _shown(step: StepResult, draws: Draws) -> StepResult | None:
-    """What is drawn of a step."""
+    """Return the part of a step's result that is drawn, or None if the step is hidden."""
     match draws:
         case Draws.NOTHING:
             return None
@@ -158,16 +158,16 @@ def _shown(step: StepResult, draws: Draws) -> StepResult | None:
 
 
 def _ink(text: str) -> Ink:
-    """By how far in a line stands: what people type, where something is said, and what."""
+    """Choose a line's colour from its indentation, which marks it as input, a location or output."""
     margin = len(text) - len(text.lstrip(" "))
     return Ink.TYPED if margin == 0 else Ink.PLACE if margin == 2 else Ink.SAID
 
 
 def _svg(title: str, lines: Sequence[Drawn]) -> str:
-    """A window of a terminal. Screen readers are given its title and all that stands in it."""
+    """Render a terminal window, with its title and full text available to screen readers."""
     width = round(max(display_width(line.text) for line in lines) * ADVANCE + 2 * EDGE)
     height = BAR + len(lines) * LINE + 2 * EDGE - (LINE - SIZE)
-    said = "\n".join(line.text for line in lines)
+    description = "\n".join(line.text for line in lines)
     rows = [
         f'<text x="{EDGE + margin * ADVANCE:g}" y="{BAR + EDGE + SIZE - 2 + number * LINE}" fill="{line.ink}"'
         f' textLength="{display_width(text) * ADVANCE:g}">{escape(text, quote=False)}</text>'
@@ -175,24 +175,24 @@ def _svg(title: str, lines: Sequence[Drawn]) -> str:
         if (text := line.text.strip(" "))
         for margin in [len(line.text) - len(line.text.lstrip(" "))]
     ]
-    lights = [
-        f'<circle cx="{EDGE + place * 20}" cy="{BAR / 2:g}" r="6" fill="{LIGHT}"/>' for place in range(3)
+    window_buttons = [
+        f'<circle cx="{EDGE + index * 20}" cy="{BAR / 2:g}" r="6" fill="{LIGHT}"/>' for index in range(3)
     ]
-    window = (
+    opening_tag = (
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}"'
         f' viewBox="0 0 {width} {height}" role="img" aria-labelledby="title desc"'
         f' font-family="{FONT}" font-size="{SIZE}" xml:space="preserve">'
     )
-    heard = (
+    accessible_text = (
         f'<title id="title">{escape(title, quote=False)}</title>',
-        f'<desc id="desc">{escape(said, quote=False)}</desc>',
+        f'<desc id="desc">{escape(description, quote=False)}</desc>',
     )
     frame = (
-        "<style>text {white-space: pre}</style>",  # Chromium does not hand `xml:space` down.
+        "<style>text {white-space: pre}</style>",  # Chromium does not inherit `xml:space`.
         f'<rect width="{width}" height="{height}" rx="10" fill="{BACKGROUND}"/>',
         f'<path d="M0 {BAR}V10a10 10 0 0 1 10-10H{width - 10}a10 10 0 0 1 10 10V{BAR}z" fill="{FRAME}"/>',
     )
-    return "\n".join((window, *heard, *frame, *lights, *rows, "</svg>\n"))
+    return "\n".join((opening_tag, *accessible_text, *frame, *window_buttons, *rows, "</svg>\n"))
 
 
 if __name__ == "__main__":

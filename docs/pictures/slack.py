@@ -1,7 +1,7 @@
-"""Draws messages as Slack shows them, from the blocks that Slack really gets.
+"""Generator of SVG pictures of messages and a modal, drawn from the blocks that are sent to Slack.
 
-.venv/bin/python -m docs.pictures.slack
-"""  # noqa: INP001 - a folder of documents, not a package
+Run it with `.venv/bin/python -m docs.pictures.slack`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -25,11 +25,12 @@ Json = dict[str, Any]
 
 
 def main() -> None:
+    """Write the Slack pictures."""
     written(pictures())
 
 
 def pictures() -> dict[str, str]:
-    """Each picture by the name of its file."""
+    """Render the Slack pictures as SVG, keyed by file name."""
     card, pinned, modal = asyncio.run(_shown())
     return {
         "slack-card.svg": _drawn("A card of a poll in Slack", card),
@@ -39,42 +40,46 @@ def pictures() -> dict[str, str]:
 
 
 async def _shown() -> tuple[list[Json], ...]:
-    """The blocks of a card on which somebody voted, of the pinned card, and of the window for a new poll."""
-    async with staged() as stage:
-        view = await with_a_card(stage)
-        form = await stage.app.engine.handle(stage.callers.says("ana", "/poll open", where("ana", MAIN)))
+    """Return the Slack blocks of a poll card with votes, the pinned card and the new-poll modal."""
+    async with staged() as simulation:
+        card = await with_a_card(simulation)
+        form = await simulation.app.engine.handle(
+            simulation.callers.says("ana", "/poll open", where("ana", MAIN))
+        )
         assert isinstance(form, Form)
         modal = form_view(form, Origin(""))
-        await stage.says("ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN)
-        await stage.says("ana", '/action add "Translate the summary" who:@esra due:monday', MAIN)
-        pinned = next(one.view for one in stage.recorder.messages.values() if one.view.is_pinned)
-        window = [{"type": "header", "text": modal["title"]}, *modal["blocks"]]
-        return *(render(each.blocks, each.reader).blocks for each in (view, pinned)), window
+        await simulation.says("ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN)
+        await simulation.says("ana", '/action add "Translate the summary" who:@esra due:monday', MAIN)
+        pinned = next(
+            message.view for message in simulation.recorder.messages.values() if message.view.is_pinned
+        )
+        modal_blocks = [{"type": "header", "text": modal["title"]}, *modal["blocks"]]
+        return *(render(content.blocks, content.reader).blocks for content in (card, pinned)), modal_blocks
 
 
 def _drawn(title: str, blocks: Sequence[Json]) -> str:
-    sheet = Sheet(title, SLACK, says=blocks[-1]["type"] != "input")
+    canvas = Sheet(title, SLACK, says=blocks[-1]["type"] != "input")
     for block in blocks:
         match block["type"]:
             case "header":
-                sheet.heading(block["text"]["text"])
-                sheet.gap(6)
+                canvas.heading(block["text"]["text"])
+                canvas.gap(6)
             case "section":
                 for line in block["text"]["text"].replace(JOINER, "").split("\n"):
-                    sheet.line(_words(line))
-                sheet.gap()
+                    canvas.line(_words(line))
+                canvas.gap()
             case "actions":
-                buttons = {each["text"]["text"]: each.get("style") for each in block["elements"]}
+                buttons = {button["text"]["text"]: button.get("style") for button in block["elements"]}
                 primary = next((label for label, style in buttons.items() if style == "primary"), "")
-                sheet.buttons(list(buttons), primary=primary)
+                canvas.buttons(list(buttons), primary=primary)
             case "context":
                 (element,) = block["elements"]
-                sheet.small("".join(text for _, text in _words(element["text"])))
+                canvas.small("".join(text for _, text in _words(element["text"])))
             case "input":
-                _field(block, sheet)
+                _field(block, canvas)
             case other:
-                raise ValueError(f"nobody draws {other}")
-    return sheet.drawn()
+                raise ValueError(f"cannot draw {other}")
+    return canvas.drawn()
 
 
 def _field(block: Json, sheet: Sheet) -> None:
@@ -85,22 +90,22 @@ def _field(block: Json, sheet: Sheet) -> None:
             sheet.field(label, hint, "")
         case {"type": "static_select", "initial_option": chosen}:
             sheet.field(label, hint, chosen["text"]["text"], picks=True)
-        case {"type": "datetimepicker", "initial_date_time": moment}:
-            sheet.field(label, hint, f"{datetime.fromtimestamp(moment, UTC):%d %B %Y, %H:%M}", picks=True)
+        case {"type": "datetimepicker", "initial_date_time": timestamp}:
+            sheet.field(label, hint, f"{datetime.fromtimestamp(timestamp, UTC):%d %B %Y, %H:%M}", picks=True)
         case {"type": "checkboxes", "options": options}:
             sheet.ticks(label, [option["text"]["text"] for option in options])
         case other:
-            raise ValueError(f"nobody draws {other}")
+            raise ValueError(f"cannot draw {other}")
 
 
 def _words(line: str) -> Iterator[Words]:
-    """A line of `mrkdwn`."""
+    """Split a line of Slack's mrkdwn into styled spans."""
     end = 0
-    for found in _MARKED.finditer(line):
-        yield Style.PLAIN, unescape(line[end : found.start()])
-        bold, code, date, other = (unescape(text) if text else "" for text in found.groups())
+    for match in _MARKED.finditer(line):
+        yield Style.PLAIN, unescape(line[end : match.start()])
+        bold, code, date, other = (unescape(text) if text else "" for text in match.groups())
         yield (Style.BOLD, bold) if bold else (Style.CODE, code) if code else (Style.PLAIN, date or other)
-        end = found.end()
+        end = match.end()
     yield Style.PLAIN, unescape(line[end:])
 
 

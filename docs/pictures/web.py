@@ -1,7 +1,7 @@
-"""Takes pictures of what Convenor shows in a browser, each by day and by night.
+"""Generator of screenshots of the web pages, in light and dark mode.
 
-.venv/bin/python -m docs.pictures.web
-"""  # noqa: INP001 - a folder of documents, not a package
+Run it with `.venv/bin/python -m docs.pictures.web`.
+"""  # noqa: INP001 - docs is not a package
 
 from __future__ import annotations
 
@@ -48,25 +48,25 @@ Efua: /poll open "Which session opens the forum?" options:"Community networks | 
 Amina Youssef Lin: /poll vote P-2 1
 """
 _QUALITY = 70
-"""Of the pictures: below that, letters get a shadow."""
+"""The lowest quality at which text has no visible compression artefacts."""
 
 
 @asynccontextmanager
 async def public() -> AsyncIterator[str]:
-    """The address of a group that everybody can read."""
-    async with staged() as stage:
+    """Serve the pages of a sample public group, and yield the group's URL."""
+    async with staged() as simulation:
         for line in filter(None, _SAID.splitlines()):
             if line.startswith("+"):
-                await stage.passes(timedelta(hours=int(line)))
+                await simulation.passes(timedelta(hours=int(line)))
                 continue
-            names, _, said = line.partition(": ")
+            names, _, command = line.partition(": ")
             for name in names.split():
-                step = await stage.says(name, said, MAIN)
-                assert step.ok, f"{line}\n{step.text}"
-        assert isinstance(stage.app, App)
+                result = await simulation.says(name, command, MAIN)
+                assert result.ok, f"{line}\n{result.text}"
+        assert isinstance(simulation.app, App)
         server = Server("127.0.0.1", free_port())
         await server.start()
-        server.serve("GET", "/*", Pages(stage.app.engine, "https://forum.example.org").answer)
+        server.serve("GET", "/*", Pages(simulation.app.engine, "https://forum.example.org").answer)
         yield f"http://127.0.0.1:{server.port}/harmattan"
         await server.stop()
 
@@ -74,13 +74,13 @@ async def public() -> AsyncIterator[str]:
 async def _taken(chromium: str, folder: Path) -> None:
     async with async_playwright() as driver:
         browser = Browser(await driver.chromium.connect_over_cdp(chromium))
-        async with public() as group:
-            await take(browser, "register", group)
-            await take(browser, "decision", f"{group}/D-1")
+        async with public() as group_url:
+            await take(browser, "register", group_url)
+            await take(browser, "decision", f"{group_url}/D-1")
         server = Server("127.0.0.1", free_port())
-        story = folder / "story"
-        story.mkdir()
-        playground = Playground(fresh(story), START, f"http://127.0.0.1:{server.port}")
+        playground_dir = folder / "story"
+        playground_dir.mkdir()
+        playground = Playground(fresh(playground_dir), START, f"http://127.0.0.1:{server.port}")
         await playground.open()
         await server.start()
         playground.serve(server.serve)
@@ -95,21 +95,23 @@ async def _taken(chromium: str, folder: Path) -> None:
 
 
 async def take(browser: Browser, name: str, address: str, width: int = 1000, language: str = "en") -> None:
+    """Save full-page screenshots of a URL as `NAME.webp` and `NAME-dark.webp`."""
     for file, dark in ((f"{name}.webp", False), (f"{name}-dark.webp", True)):
         async with browser.page(width=width, dark=dark) as page:
             await page.set_extra_http_headers({"accept-language": language})
             await page.goto(address)
             devtools = await page.context.new_cdp_session(page)
             size = (await devtools.send("Page.getLayoutMetrics"))["cssContentSize"]
-            body = await page.evaluate("Math.ceil(document.body.getBoundingClientRect().bottom)")
-            is_long = body >= size["height"] - 1
-            # A short page would be laid out anew, in a wider window. It also has an empty end.
-            clip = {**size, "scale": 1} if is_long else {**size, "height": body, "scale": 1}
-            whole = {"captureBeyondViewport": is_long, "clip": clip}
-            shot = await devtools.send(
-                "Page.captureScreenshot", {"format": "webp", "quality": _QUALITY, **whole}
+            body_height = await page.evaluate("Math.ceil(document.body.getBoundingClientRect().bottom)")
+            is_long = body_height >= size["height"] - 1
+            # Capturing beyond the viewport would lay out a short page again in a wider window. The empty
+            # space below such a page is cropped.
+            clip = {**size, "scale": 1} if is_long else {**size, "height": body_height, "scale": 1}
+            capture_options = {"captureBeyondViewport": is_long, "clip": clip}
+            screenshot = await devtools.send(
+                "Page.captureScreenshot", {"format": "webp", "quality": _QUALITY, **capture_options}
             )
-        (FOLDER / file).write_bytes(b64decode(shot["data"]))
+        (FOLDER / file).write_bytes(b64decode(screenshot["data"]))
         print(f"taken: {file}")
 
 

@@ -1,0 +1,1 @@
+"""Data about a person across groups: notifications, linked accounts, export and erasure."""

@@ -58,11 +58,11 @@ class ChangeNotice(ReadModel):
 
 NOTICE = table(ChangeNoticeRow)
 WAITING = sa.select(NOTICE.c.person_id).where(NOTICE.c.person_id == sa.bindparam("person", type_=sa.Integer))
-"""For `hooks.inbox`."""
+"""The inbox query for the person's notices."""
 
 
 class _CommandContext(Protocol):
-    """What `tell` needs of a `bot.framework.feature.CommandContext`."""
+    """The part of a `CommandContext` that `add_change_notice` uses."""
 
     @property
     def tx(self) -> Session: ...
@@ -85,16 +85,16 @@ def add_change_notice(
     expired = col(ChangeNoticeRow.group_id) == group_id, col(ChangeNoticeRow.at) < ctx.now - NEW_WINDOW
     session.exec(delete(ChangeNoticeRow).where(*expired))
     notice = {
-        "thing": f"{group_id}/{seq}",
+        "entity_key": f"{group_id}/{seq}",
         "group_id": group_id,
         "seq": seq,
         "title": title,
         "is_undone": False,
-        "offers": offers,
-        "at": ctx.now,
+        "buttons": offers,
+        "created_at": ctx.now,
     }
     session.exec(
-        insert_or_ignore(session, ChangeNoticeRow, on=("person_id", "thing")),
+        insert_or_ignore(session, ChangeNoticeRow, on=("person_id", "entity_key")),
         params=[{"person_id": person_id, **notice} for person_id in others],
     )
     delivery_log.wake_all(session, others, ctx.now)
@@ -119,7 +119,7 @@ def of_person(session: Session, person_id: int, since: datetime, limit: int) -> 
         personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, field) for field in ("reason", "ruling", "note")
     )
     reason = sa.func.coalesce(*(sa.func.nullif(text, "") for text in texts), "").label("reason")
-    name = sa.func.coalesce(name_column(ENTRY.c.group_id, ENTRY.c.by), "").label("name")
+    name = sa.func.coalesce(name_column(ENTRY.c.group_id, ENTRY.c.by), "").label("actor_name")
     own = NOTICE.c.thing, NOTICE.c.group_id, NOTICE.c.title, NOTICE.c.is_undone, NOTICE.c.offers
     entry = (ENTRY.c.group_id == NOTICE.c.group_id) & (ENTRY.c.seq == NOTICE.c.seq)
     query = (

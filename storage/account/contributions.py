@@ -13,24 +13,13 @@ import sqlalchemy as sa
 
 from bot.frozen import frozen
 from bot.models import audit_chain
-from storage.audit import ENTRY, FOR_MEMBERS, OPENING
+from storage.audit import ENTRY, FOR_MEMBERS, OPENING, Opening
 from storage.db.session import Session
 
 DESCRIBES = frozenset(("name", "region", "affiliation"))
 """Fields that describe the subject of an entry."""
 IN_OFFICE = frozenset(("rationale", "ruling", "answer"))
 """Fields written on behalf of the group. They are part of a decision, and remain after an erasure."""
-
-
-@frozen
-class Word:
-    """A personal value, with the body of its audit entry."""
-
-    seq: int
-    field: str
-    salt: str
-    value: str
-    body: str
 
 
 @frozen
@@ -56,7 +45,7 @@ def select_subjects(group_id: int, number: int) -> sa.Select[str]:
     return sa.select(ENTRY.c.subject).where(_concerns(group_id, number))
 
 
-def words(session: Session, group_id: int, number: int) -> Iterator[Word]:
+def words(session: Session, group_id: int, number: int) -> Iterator[Opening]:
     """Yield a participant's personal values that have not been erased."""
     query = (
         sa.select(OPENING.c.seq, OPENING.c.field, OPENING.c.salt, OPENING.c.value, ENTRY.c.body)
@@ -66,17 +55,17 @@ def words(session: Session, group_id: int, number: int) -> Iterator[Word]:
     )
     for row in session.exec(query).all():
         if is_theirs(json.loads(row.body), row.field, number):
-            yield Word(*row)
+            yield Opening(*row)
 
 
 def is_theirs(body: dict[str, Any], field: str, number: int) -> bool:
     """Return whether the personal value `field` of an audit entry belongs to a participant."""
     if field == FOR_MEMBERS:
         return False
-    about = body.get("facts", {}).get("participant")
-    if field in DESCRIBES and about is not None:
-        return bool(about == number)
-    return number == about or body.get("by") == audit_chain.format_actor(number)
+    subject_number = body.get("facts", {}).get("participant")
+    if field in DESCRIBES and subject_number is not None:
+        return bool(subject_number == number)
+    return number == subject_number or body.get("by") == audit_chain.format_actor(number)
 
 
 def deeds(session: Session, group_id: int, number: int) -> list[Deed]:
@@ -88,9 +77,9 @@ def deeds(session: Session, group_id: int, number: int) -> list[Deed]:
 
 
 def erase(session: Session, group_id: int, number: int) -> None:
-    """Delete a participant's personal values and their salts, except `IN_OFFICE`. The hash chain stays valid."""
-    erased = (word for word in words(session, group_id, number) if word.field not in IN_OFFICE)
-    if keys := [{"seq": word.seq, "field": word.field} for word in erased]:
+    """Delete a participant's personal values and their salts, except `OFFICIAL_FIELDS`. The hash chain stays valid."""
+    erased = (value for value in words(session, group_id, number) if value.field not in IN_OFFICE)
+    if keys := [{"seq": value.seq, "field": value.field} for value in erased]:
         # One execution for each value, because there may be more of them than a statement can have parameters.
         is_value = OPENING.c.seq == sa.bindparam("seq"), OPENING.c.field == sa.bindparam("field")
         session.exec(sa.delete(OPENING).where(OPENING.c.group_id == group_id, *is_value), params=keys)

@@ -30,7 +30,7 @@ DELEGATION = table(DelegationRow)
 IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
 """The condition that an `ACCOUNT` row is delegated."""
 HAS_OWN_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
-"""The condition that the holder of a `SEAT` row has a chat account or an email address."""
+"""The condition that the holder of a `MEMBERSHIP` row has a chat account or an email address."""
 
 
 def add(session: Session, account: AccountRef, issuer_number: int) -> None:

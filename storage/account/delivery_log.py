@@ -1,12 +1,13 @@
-"""The delivery log, and the timers that wake the notification planner.
+"""The delivery log, and the jobs that wake the notification planner.
 
-Features send no private messages about pending work. They list it as a `InboxItem`, and call `wake` when something changes:
+Features send no private messages about pending work. They list it as an `InboxItem`, and call
+`wake_planner` when something changes:
 
-    notifications.wake(tx, person_id, call.at)                     # there is something new
-    notifications.wake(tx, person_id, deadline - REMINDER_WINDOW)  # a deadline comes into view
+    delivery_log.wake_planner(tx, person_id, ctx.now)                     # there is something new
+    delivery_log.wake_planner(tx, person_id, deadline - REMINDER_WINDOW)  # a deadline approaches
 
-Waking is always harmless. The planner decides what is sent and when, and records that here. Requested reminders and
-digests have timers and messages of their own, and only their log entries are kept here.
+Waking is always harmless. The planner decides what is sent and when, and records that here. Requested
+reminders and digests have jobs and messages of their own, and only their log entries are kept here.
 """
 
 import json
@@ -15,10 +16,10 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import asdict, fields, replace
 from datetime import datetime, timedelta
 from functools import partial
-from typing import Final, NamedTuple, Self
+from typing import Any, Final, NamedTuple, Self
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, delete, select, update
+from sqlmodel import Field, col, delete, update
 
 from bot.frozen import frozen
 from bot.i18n import Text
@@ -37,7 +38,7 @@ log = logging.getLogger(__name__)
 PLAN: Final = "me planned"
 PLAN_URGENTLY: Final = "me tell"
 WAKE_BATCH: Final = "me note"
-"""Timer kinds: run one person's planner, do so for something urgent, and wake a `WakeBatch`."""
+"""Job kinds: run one person's planner, do so for something urgent, and wake a `WakeBatch`."""
 WAKE_BATCH_SIZE = 100
 RETENTION: Final = timedelta(days=30)
 BOUNCE_MATCH: Final = timedelta(minutes=1)
@@ -50,7 +51,7 @@ class NotificationRow(Model, table=True):
     __tablename__ = "notification"
     __table_args__ = (
         sa.Index("ix_notification_person", "person_id", "state"),
-        sa.Index("ix_notification_message", "address", "message"),
+        sa.Index("ix_notification_message", "address", "message_subject"),
     )
 
     id: int = Field(default=None, primary_key=True)
@@ -72,7 +73,7 @@ class NotificationRow(Model, table=True):
 
 @frozen(kw_only=True)
 class Notification:
-    """A planned or attempted notification. The planner derives and compares many of these, and `save` stores one."""
+    """A planned or attempted notification. The planner derives and compares many of these."""
 
     person_id: int | None
     """The recipient, or the author of a reminder for a group. None for a mailing list."""
@@ -105,17 +106,21 @@ class Notification:
 
 NOTIFICATION = table(NotificationRow)
 _FIELDS: Final = tuple(field.name for field in fields(Notification))
-_IS_HELD = col(NotificationRow.state) == DeliveryState.HELD
-_IS_QUEUED = col(NotificationRow.state) == DeliveryState.QUEUED
-# The dispatcher runs it for each message, so it is built once. Failed entries count: a dead letter can be sent again.
-_UNSENT = select(NotificationRow).where(
-    NotificationRow.address == sa.bindparam("address"),
-    NotificationRow.message == sa.bindparam("message"),
-    col(NotificationRow.state).in_((DeliveryState.QUEUED, DeliveryState.FAILED)),
+_IS_HELD = NOTIFICATION.c.state == DeliveryState.HELD
+_IS_QUEUED = NOTIFICATION.c.state == DeliveryState.QUEUED
+
+# The planner and the dispatcher run these for each message, so they are built once. No row is loaded into the session.
+_ENTRIES = sa.select(NOTIFICATION)
+_INSERT = sa.insert(NOTIFICATION).returning(NOTIFICATION.c.id)
+_UPDATE = sa.update(NOTIFICATION).where(NOTIFICATION.c.id == sa.bindparam("entry_id"))
+_UNSENT = _ENTRIES.where(
+    NOTIFICATION.c.address == sa.bindparam("address"),
+    NOTIFICATION.c.message == sa.bindparam("message_subject"),
+    _IS_QUEUED | (NOTIFICATION.c.state == DeliveryState.FAILED),  # A dead letter can be sent again.
 )
 
 
-def _make_notification(row: NotificationRow) -> Notification:
+def _make_notification(row: sa.Row[*tuple[Any, ...]]) -> Notification:
     return Notification(**{name: getattr(row, name) for name in _FIELDS})
 
 
@@ -127,10 +132,10 @@ def save(session: Session, notification: Notification, now: datetime) -> None:
     values = {name: getattr(notification, name) for name in _FIELDS if name != "id"}
     values["updated_at"] = now
     if notification.id is None:
-        entry_id = session.save(NotificationRow(**values)).id
+        entry_id = session.exec(_INSERT, params=values).scalar_one()
     else:
         entry_id = notification.id
-        session.exec(update(NotificationRow).where(col(NotificationRow.id) == entry_id).values(values))
+        session.exec(_UPDATE, params={"entry_id": entry_id, **values})
     session.after_commit.append(partial(_write_log_line, entry_id, notification))
 
 
@@ -152,9 +157,9 @@ def mark_sent(
 
     Args:
         session: The transaction.
-        message: The subject of the outbox row.
+        message_subject: The subject of the outbox row.
         address: Where it was sent.
-        things: The keys of what it mentioned. Its other notifications are dropped. None means all of them.
+        entity_keys: The keys of what it mentioned. Its other notifications are dropped. None means all of them.
         now: When it was sent.
     """
     for entry in _list_unsent(session, message, address):
@@ -180,10 +185,10 @@ def delete_all(session: Session, person_id: int) -> None:
 
 def mark_bounced(session: Session, address: str, written_at: datetime, now: datetime) -> None:
     """Record that an email bounced after the mail server had accepted it."""
-    query = select(NotificationRow).where(
-        NotificationRow.address == address,
-        NotificationRow.state == DeliveryState.SENT,
-        col(NotificationRow.updated_at).between(written_at, written_at + BOUNCE_MATCH),
+    query = _ENTRIES.where(
+        NOTIFICATION.c.address == address,
+        NOTIFICATION.c.state == DeliveryState.SENT,
+        NOTIFICATION.c.updated_at.between(written_at, written_at + BOUNCE_MATCH),
     )
     _fail(session, [_make_notification(row) for row in session.exec(query)], Reason.BOUNCED, now)
 
@@ -196,7 +201,7 @@ def _fail(session: Session, entries: Iterable[Notification], reason: Reason, now
 
 
 def _list_unsent(session: Session, message: str, address: str) -> list[Notification]:
-    rows = session.exec(_UNSENT, params={"address": address, "message": message})
+    rows = session.exec(_UNSENT, params={"address": address, "message_subject": message})
     return [_make_notification(row) for row in rows]
 
 
@@ -225,10 +230,10 @@ def purge(session: Session, before: datetime) -> None:
 # Reading the log
 
 
-_PLANNED = select(NotificationRow).where(
-    NotificationRow.person_id == sa.bindparam("person_id"),
+_PLANNED = _ENTRIES.where(
+    NOTIFICATION.c.person_id == sa.bindparam("person_id"),
     _IS_HELD,
-    NotificationRow.kind != NotificationKind.REQUESTED,
+    NOTIFICATION.c.kind != NotificationKind.REQUESTED,
 )
 
 
@@ -239,14 +244,14 @@ def list_planned(session: Session, person_id: int) -> list[Notification]:
 
 def find_held(session: Session, thing: str) -> Notification | None:
     """Return the entry for the next occurrence of a requested reminder."""
-    row = session.exec(select(NotificationRow).where(NotificationRow.thing == thing, _IS_HELD)).first()
+    row = session.exec(_ENTRIES.where(NOTIFICATION.c.thing == thing, _IS_HELD)).first()
     return _make_notification(row) if row else None
 
 
 def list_latest(session: Session, person_id: int, limit: int) -> list[Notification]:
     """List a person's most recently changed entries, newest first."""
-    theirs = select(NotificationRow).where(NotificationRow.person_id == person_id)
-    query = theirs.order_by(col(NotificationRow.updated_at).desc(), col(NotificationRow.id).desc())
+    theirs = _ENTRIES.where(NOTIFICATION.c.person_id == person_id)
+    query = theirs.order_by(NOTIFICATION.c.updated_at.desc(), NOTIFICATION.c.id.desc())
     return [_make_notification(row) for row in session.exec(query.limit(limit))]
 
 
@@ -283,15 +288,15 @@ class LogEntry:
 def list_log(session: Session, since: datetime) -> list[LogEntry]:
     """List the entries that are planned for, or were changed at, a given time or later, oldest first."""
     query = (
-        sa.select(NotificationRow, PERSON.c.name, GROUP.c.name)
-        .outerjoin_from(NotificationRow, PERSON, PERSON.c.id == NotificationRow.person_id)
-        .outerjoin(GROUP, GROUP.c.id == NotificationRow.group_id)
-        .where((col(NotificationRow.updated_at) >= since) | _IS_HELD | _IS_QUEUED)
-        .order_by(col(NotificationRow.send_at), col(NotificationRow.id))
+        _ENTRIES.add_columns(PERSON.c.name.label("person_name"), GROUP.c.name.label("group_name"))
+        .outerjoin_from(NOTIFICATION, PERSON, PERSON.c.id == NOTIFICATION.c.person_id)
+        .outerjoin(GROUP, GROUP.c.id == NOTIFICATION.c.group_id)
+        .where((NOTIFICATION.c.updated_at >= since) | _IS_HELD | _IS_QUEUED)
+        .order_by(NOTIFICATION.c.send_at, NOTIFICATION.c.id)
     )
     return [
-        LogEntry(_make_notification(row), person or "", group or "")
-        for row, person, group in session.exec(query).all()
+        LogEntry(_make_notification(row), row.person_name or "", row.group_name or "")
+        for row in session.exec(query).all()
     ]
 
 
@@ -300,7 +305,7 @@ def list_log(session: Session, since: datetime) -> list[LogEntry]:
 
 @frozen(kw_only=True)
 class WakeBatch:
-    """People whose planners are to be woken. Its JSON is the subject of a timer."""
+    """People whose planners are to be woken. Its JSON is the subject of a job."""
 
     person_ids: Sequence[int] = ()
     email_members_of: int | None = None
@@ -323,22 +328,19 @@ def wake(session: Session, person_id: int, at: datetime, *, urgent: bool = False
     Args:
         session: The transaction.
         person_id: Whose planner to run.
-        at: When to run it.
+        due_at: When to run it.
         urgent: Somebody is waiting, so what is new should not wait for a regular message.
         repeat: The key of a need to announce even if the person has heard of it.
     """
     if repeat:
         notifications.request_repeat(session, person_id, repeat, at)
-    if urgent:
-        outbox.schedule_job(session, PLAN_URGENTLY, str(person_id), at, Priority.LOW)
-    else:
-        outbox.schedule_job(session, PLAN, str(person_id), at, Priority.LOW)
+    outbox.schedule_job(session, PLAN_URGENTLY if urgent else PLAN, str(person_id), at, Priority.LOW)
 
 
 def wake_all(
     session: Session, person_ids: Iterable[int], at: datetime, *, urgent: bool = False, repeat: str = ""
 ) -> None:
-    """Call `wake` for several people. Timers wake a crowd in batches, so that votes do not wait for it."""
+    """Call `wake_planner` for several people. Jobs wake a crowd in batches, so that votes do not wait for it."""
     ids = list(person_ids)
     if len(ids) <= WAKE_BATCH_SIZE:
         for person_id in ids:
@@ -350,7 +352,7 @@ def wake_all(
 
 
 def wake_batch(session: Session, batch: WakeBatch, at: datetime) -> None:
-    """Wake the people of a batch whose timer is due."""
+    """Wake the people of a batch whose job is due."""
     ids = (
         batch.person_ids
         if batch.email_members_of is None
@@ -380,14 +382,14 @@ def wake_coordinators(session: Session, group_id: int, at: datetime, *, urgent: 
     """Wake the coordinators of a group."""
     wake_all(
         session,
-        (seat.person_id for seat in memberships.list_coordinators(session, group_id)),
+        (member.person_id for member in memberships.list_coordinators(session, group_id)),
         at,
         urgent=urgent,
     )
 
 
 def wake_email_members(session: Session, group_id: int, at: datetime) -> None:
-    """Wake the members without a chat, because a channel is told something at `at`. A timer looks up who they are."""
+    """Wake the members without a chat, because a channel is told something at `due_at`. A job looks up who they are."""
     # Any large group is assumed to have some, because making sure would take too long.
     is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & ONLY_BY_MAIL)
     query = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.group_id == group_id, is_candidate).limit(1)

@@ -18,7 +18,7 @@ class MarkRow(Model, table=True):
     only those.
     """
 
-    __tablename__ = "erased"
+    __tablename__ = "erased_account"
 
     mark: StoredText = Field(primary_key=True)
 
@@ -26,7 +26,7 @@ class MarkRow(Model, table=True):
 class MarkSecretRow(Model, table=True):
     """The key of all hashes: a single row, added when the first person is erased."""
 
-    __tablename__ = "erased_secret"
+    __tablename__ = "erasure_secret"
 
     id: int = Field(primary_key=True)
     secret: StoredText
@@ -50,17 +50,17 @@ def add(
     Args:
         session: The transaction.
         accounts: The accounts.
-        removed: The ids of the groups that had removed their person, who needs approval to rejoin them.
-        fresh: A random key, which becomes the secret if there is none yet.
+        removed_from: The ids of the groups that had removed their person, who needs approval to rejoin them.
+        new_key: A random key, which becomes the secret if there is none yet.
         erased: Whether imports must skip the accounts, too.
     """
     new_secret = {"id": _SECRET_ID, "secret": fresh}
     session.exec(insert_or_ignore(session, MarkSecretRow, on=("id",)), params=new_secret)
     secret = session.get_one(MarkSecretRow, _SECRET_ID).secret
     scopes = (*removed, None) if erased else removed
-    rows = [{"mark": _make_hash(secret, account, group_id)} for account in accounts for group_id in scopes]
+    rows = [{"hash": _make_hash(secret, account, group_id)} for account in accounts for group_id in scopes]
     if rows:
-        session.exec(insert_or_ignore(session, MarkRow, on=("mark",)), params=rows)
+        session.exec(insert_or_ignore(session, MarkRow, on=("hash",)), params=rows)
 
 
 def was_removed(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:

@@ -1,7 +1,7 @@
-"""Erasing a person: their rows are deleted or emptied, according to the `personal` marks on the columns.
+"""Erasing a person: their rows are deleted or emptied, according to the marks of `personal_column`.
 
-Their memberships remain under pseudonyms, each with a new, anonymous person. It all happens in one transaction, after
-the caller has reassigned their turns and action items.
+Their memberships remain under pseudonyms, each with a new, anonymous person. It all happens in one
+transaction, after the caller has reassigned their turns and action items.
 """
 
 from collections.abc import Collection, Iterator, Mapping
@@ -46,31 +46,34 @@ def erase(
         session: The transaction.
         person_id: The person.
         pseudonyms: The new names of their memberships, by group id and participant number.
-        removed: The ids of the groups that had removed them.
-        at: The current time.
-        fresh: A random key, for `erased_accounts.add`.
-        is_asked: Whether they requested it. Only then do imports skip their accounts.
+        removed_from: The ids of the groups that had removed them.
+        now: The current time.
+        new_key: A random key, for `erased_accounts.add`.
+        is_requested: Whether they requested it. Only then do imports skip their accounts.
     """
     session.write_deferred()
     session.promised = True
     # Any stored reply, to anybody, may contain their name.
     idempotency.forget_words(session, ALWAYS, at + timedelta(days=1))
-    accounts, parts = personal_data.accounts(session, person_id), personal_data.parts(session, person_id)
+    accounts, participations = (
+        personal_data.accounts(session, person_id),
+        personal_data.parts(session, person_id),
+    )
     _redraw_cards(session, _select_cards_with_name(person_id))
     for account in accounts:
         session.exec(make_delete(OUTBOX).where(OUTBOX.c.address == personal_data.conversation(account)))
         vault.forget(session, str(account))
-    for part in parts:
-        _redraw_cards(session, _select_cards_with_text(part.group_id, part.number))
-        _erase_results(session, part.group_id, part.number)
-        contributions.erase(session, part.group_id, part.number)
+    for participation in participations:
+        _redraw_cards(session, _select_cards_with_text(participation.group_id, participation.number))
+        _erase_results(session, participation.group_id, participation.number)
+        contributions.erase(session, participation.group_id, participation.number)
     # Everything else is found by the person and their accounts, so these go last.
     for table in reversed(metadata.sorted_tables):
         if table not in (ACCOUNT, PERSON):
             _erase_rows(session, table, person_id)
     person = people.find_person(session, person_id)
     for (group_id, number), pseudonym in pseudonyms.items():
-        nobody = people.add_expected(
+        anonymous_id = people.add_expected(
             session, "", at, zone=(person.zone or person.heard_zone) if person else ""
         )
         theirs = (
@@ -78,7 +81,7 @@ def erase(
             MEMBERSHIP.c.group_id == group_id,
             MEMBERSHIP.c.number == number,
         )
-        session.exec(make_update(MEMBERSHIP).where(*theirs).values(person_id=nobody, name=pseudonym))
+        session.exec(make_update(MEMBERSHIP).where(*theirs).values(person_id=anonymous_id, name=pseudonym))
         personnel.forget_name(session, group_id, number, pseudonym)
         forget_counted(session, group_id)
     erased_accounts.add(session, accounts, removed, fresh, erased=is_asked)
@@ -87,7 +90,7 @@ def erase(
 
 
 def _erase_rows(session: Session, table: sa.Table, person_id: int) -> None:
-    """Delete a person's rows of a table, with their timers, and empty the personal texts of rows that are kept."""
+    """Delete a person's rows of a table, with their jobs, and empty the personal texts of rows that are kept."""
     references = naming(table)
     if deleted := [
         names_them(column, person_id) for column in references if not column.info["personal"].kept
@@ -103,11 +106,11 @@ def _erase_rows(session: Session, table: sa.Table, person_id: int) -> None:
 def _erase_results(session: Session, group: int, number: int) -> None:
     """Empty the results of action items that a participant typed. The action items belong to the group."""
     action = short_id_in(ACTION, CARDS[ACTION])
-    typed = (OPENING.c.group_id == ENTRY.c.group_id) & (OPENING.c.seq == ENTRY.c.seq)
+    has_value = (OPENING.c.group_id == ENTRY.c.group_id) & (OPENING.c.seq == ENTRY.c.seq)
     theirs = (
         sa.exists()
         .where(ENTRY.c.group_id == group, ENTRY.c.by == number, ENTRY.c.subject == action)
-        .where(typed, OPENING.c.value == ACTION.c.result)
+        .where(has_value, OPENING.c.value == ACTION.c.result)
     )
     session.exec(make_update(ACTION).where(ACTION.c.group_id == group, theirs).values(result=""))
 
@@ -122,19 +125,19 @@ def forget_counted(session: Session, group_id: int) -> None:
 
 
 def _erase_from_rolls(session: Session, group: int) -> None:
-    over = sa.select(POLL.c.id).where(POLL.c.group_id == group, POLL.c.ended_at.is_not(None))
+    ended = sa.select(POLL.c.id).where(POLL.c.group_id == group, POLL.c.ended_at.is_not(None))
     anonymous = (
         sa.select(MEMBERSHIP.c.id)
         .join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
         .where(MEMBERSHIP.c.group_id == group, PERSON.c.name == "")
     )
-    rows = ROLL.c.poll_id.in_(over), ROLL.c.seat_id.in_(anonymous)
+    rows = ROLL.c.poll_id.in_(ended), ROLL.c.seat_id.in_(anonymous)
     session.exec(make_update(ROLL).where(*rows).values(region="", affiliation=""))
 
 
 def _erase_zones(session: Session, group: int) -> None:
     # An availability poll counts by time zone.
-    counts = sa.exists().where(
+    is_needed = sa.exists().where(
         MEMBERSHIP.c.person_id == PERSON.c.id,
         ROLL.c.seat_id == MEMBERSHIP.c.id,
         POLL.c.id == ROLL.c.poll_id,
@@ -142,7 +145,7 @@ def _erase_zones(session: Session, group: int) -> None:
         POLL.c.ended_at.is_(None),
     )
     of_group = PERSON.c.id.in_(sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group))
-    session.exec(make_update(PERSON).where(PERSON.c.name == "", of_group, ~counts).values(zone=""))
+    session.exec(make_update(PERSON).where(PERSON.c.name == "", of_group, ~is_needed).values(timezone=""))
 
 
 # Cards
@@ -174,12 +177,12 @@ def _select_cards_with_text(group_id: int, number: int) -> list[sa.Select[str]]:
     """Return queries for the keys of the cards that may show a participant's text, such as a reason to extend."""
     subjects = sa.select(contributions.select_subjects(group_id, number).cte("about"))
     return [
-        sa.select(table.c.key).where(table.c.group_id == group_id, short_id_in(table, letter).in_(subjects))
-        for table, letter in CARDS.items()
+        sa.select(table.c.key).where(table.c.group_id == group_id, short_id_in(table, prefix).in_(subjects))
+        for table, prefix in CARDS.items()
     ]
 
 
 def _redraw_cards(session: Session, keys: list[sa.Select[str]]) -> None:
     state = sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING), else_=OUTBOX.c.state)
     cards = make_update(OUTBOX).where(OUTBOX.c.card, OUTBOX.c.subject.in_(sa.union_all(*keys)))
-    session.exec(cards.values(stale=True, state=state))
+    session.exec(cards.values(is_stale=True, state=state))

@@ -35,7 +35,7 @@ class CodeRow(Model, table=True):
 class TryRow(Model, table=True):
     """The number of consecutive wrong codes from an account, and the time of the last one."""
 
-    __tablename__ = "link_try"
+    __tablename__ = "link_attempt"
 
     account: str = personal_column(Text("wrong codes in a row"), primary_key=True)
     n: int
@@ -43,9 +43,9 @@ class TryRow(Model, table=True):
 
 
 class LinkedRow(Model, table=True):
-    """An account that was linked with the code of the account `maker`. `name` is its person's former name."""
+    """An account that was linked with the code of the account `issuer`. `name` is its person's former name."""
 
-    __tablename__ = "linked"
+    __tablename__ = "linked_account"
 
     account: str = personal_column(Text("accounts that were linked"), primary_key=True)
     maker: str
@@ -56,7 +56,7 @@ class LinkedRow(Model, table=True):
 class PartRow(Model, table=True):
     """A participant that an account's person was when the account was linked."""
 
-    __tablename__ = "linked_part"
+    __tablename__ = "linked_participant"
 
     account: str = personal_column(Text("what a linked account brought"), primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
@@ -77,7 +77,7 @@ class LinkCode:
 
 @frozen
 class LinkedAccount:
-    """A `LinkedRow` with parsed account references."""
+    """A `LinkedAccountRow` with parsed account references."""
 
     account: AccountRef
     maker: AccountRef
@@ -95,7 +95,7 @@ def conversation(session: Session, account: AccountRef) -> str | None:
 def keep_conversation(session: Session, account: AccountRef, conversation: str) -> None:
     """Store the id of the private conversation with an account, if the account is known."""
     statement = sa.update(AccountRow).where(col(AccountRow.ref) == str(account))
-    session.exec(statement.values(conversation=conversation))
+    session.exec(statement.values(conversation_id=conversation))
 
 
 # Codes
@@ -103,7 +103,7 @@ def keep_conversation(session: Session, account: AccountRef, conversation: str) 
 
 def keep_code(session: Session, person_id: int, code_hash: str, account: AccountRef, until: datetime) -> None:
     """Store a person's code, replacing any earlier one."""
-    code = {"person_id": person_id, "hash": code_hash, "account": str(account), "until": until}
+    code = {"person_id": person_id, "hash": code_hash, "account": str(account), "expires_at": until}
     session.exec(upsert(session, CodeRow), params=code)
 
 
@@ -125,13 +125,13 @@ def delete_all_codes(session: Session) -> None:
 
 def wrong_tries(session: Session, account: AccountRef) -> tuple[int, datetime] | None:
     """Return the number of consecutive wrong codes from an account and the time of the last one, or None."""
-    tries = session.get(TryRow, str(account))
-    return (tries.n, tries.at) if tries else None
+    attempts = session.get(TryRow, str(account))
+    return (attempts.n, attempts.at) if attempts else None
 
 
 def count_try(session: Session, account: AccountRef, n: int, at: datetime) -> None:
-    """Record that an account has entered `n` consecutive wrong codes."""
-    session.exec(upsert(session, TryRow), params={"account": str(account), "n": n, "at": at})
+    """Record that an account has entered `failures` consecutive wrong codes."""
+    session.exec(upsert(session, TryRow), params={"account": str(account), "failures": n, "attempted_at": at})
 
 
 def forget_tries(session: Session, account: AccountRef) -> None:
@@ -186,7 +186,7 @@ def of_participant(session: Session, group_id: int, number: int) -> list[Account
 def choose_for_messages(session: Session, person_id: int, account: AccountRef) -> None:
     """Send a person's private messages to this one of their accounts from now on."""
     statement = sa.update(AccountRow).where(col(AccountRow.person_id) == person_id)
-    session.exec(statement.values(told=col(AccountRow.ref) == str(account)))
+    session.exec(statement.values(is_preferred=col(AccountRow.ref) == str(account)))
 
 
 def bring_messages(session: Session, person_id: int, account: AccountRef, at: datetime) -> None:
@@ -201,4 +201,4 @@ def bring_messages(session: Session, person_id: int, account: AccountRef, at: da
     )
     session.promised = True
     if others:
-        session.exec(pending.values(address=str(target), platform=target.platform, not_before=at, tries=0))
+        session.exec(pending.values(address=str(target), platform=target.platform, not_before=at, attempts=0))

@@ -1,7 +1,8 @@
 """Merging two people when their accounts are linked, and separating them again.
 
 Nearly all data belongs to a membership, a participant number or an account, and moves with it unchanged. Only
-memberships and the tables in `FORGOTTEN` refer to the person; a test requires a decision for each new table that does.
+memberships and the tables in `PER_PERSON_TABLES` refer to the person. A test requires a decision for each new
+table that does.
 """
 
 from datetime import datetime
@@ -33,7 +34,7 @@ FORGOTTEN = (FORGETTING, MAILBOX, TOLD, CALLED, CODE, NOTICE, NOTIFICATION, QUOT
 
 @frozen
 class Double:
-    """A group of which both people are current members. `seat_id` is the second person's membership."""
+    """A group of which both people are current members. `membership_id` is the second person's membership."""
 
     group: str
     stage: GroupStatus
@@ -57,13 +58,13 @@ def lock(session: Session, first: int, second: int | None = None) -> None:
 
 def doubles(session: Session, first: int, second: int) -> list[Double]:
     """List the groups of which both people are current members."""
-    mine, theirs = MEMBERSHIP.alias("mine"), MEMBERSHIP.alias("theirs")
+    kept, duplicate = MEMBERSHIP.alias("kept"), MEMBERSHIP.alias("duplicate")
     query = (
-        sa.select(GROUP.c.name, GROUP.c.stage, theirs.c.id)
-        .join_from(theirs, mine, mine.c.group_id == theirs.c.group_id)
-        .join(GROUP, GROUP.c.id == theirs.c.group_id)
-        .where(mine.c.person_id == first, mine.c.until.is_(None))
-        .where(theirs.c.person_id == second, theirs.c.until.is_(None))
+        sa.select(GROUP.c.name, GROUP.c.stage, duplicate.c.id)
+        .join_from(duplicate, kept, kept.c.group_id == duplicate.c.group_id)
+        .join(GROUP, GROUP.c.id == duplicate.c.group_id)
+        .where(kept.c.person_id == first, kept.c.ended_at.is_(None))
+        .where(duplicate.c.person_id == second, duplicate.c.ended_at.is_(None))
         .order_by(GROUP.c.id)
     )
     return [Double(*row) for row in session.exec(query).all()]
@@ -75,14 +76,16 @@ def two_ballots(session: Session, first: int, second: int) -> list[tuple[str, st
     The items of a multipart poll are not listed separately.
     """
 
-    def votes(person_id: int) -> sa.Exists:
-        mine = MEMBERSHIP.c.id == ROLL.c.seat_id, MEMBERSHIP.c.person_id == person_id
-        return sa.exists().where(ROLL.c.poll_id == POLL.c.id, *mine)
+    def is_on_roll(person_id: int) -> sa.Exists:
+        is_own = MEMBERSHIP.c.id == ROLL.c.seat_id, MEMBERSHIP.c.person_id == person_id
+        return sa.exists().where(ROLL.c.poll_id == POLL.c.id, *is_own)
 
-    living = POLL.c.ended_at.is_(None), IS_WHOLE, GROUP.c.stage != GroupStatus.CLOSED
+    is_unfinished = POLL.c.ended_at.is_(None), IS_WHOLE, GROUP.c.stage != GroupStatus.CLOSED
     query = sa.select(short_id_in(POLL, "P"), GROUP.c.name).join(GROUP, GROUP.c.id == POLL.c.group_id)
-    statement = query.where(*living, votes(first), votes(second)).order_by(GROUP.c.name, POLL.c.number)
-    return [(short, group) for short, group in session.exec(statement).all()]
+    statement = query.where(*is_unfinished, is_on_roll(first), is_on_roll(second)).order_by(
+        GROUP.c.name, POLL.c.number
+    )
+    return [(short_id, group) for short_id, group in session.exec(statement).all()]
 
 
 def join(
@@ -90,15 +93,15 @@ def join(
 ) -> None:
     """Give an account, with its person's memberships, to the person who requested a link code.
 
-    `second` is the account's person, who is deleted, or None if the account is new. `name` is what they were called.
+    `second_id` is the account's person, who is deleted, or None if the account is new. `name` is what they were called.
     """
-    first, ref = made.person_id, str(account)
-    for_messages = linking.list_accounts(session, first)[0]
-    either = col(MembershipRow.person_id).in_([first] if second is None else [first, second])
-    session.exec(sa.update(MembershipRow).where(either, ONLY_BY_MAIL).values(by_mail=True))
+    first_id, ref = made.person_id, str(account)
+    preferred = linking.list_accounts(session, first_id)[0]
+    either = col(MembershipRow.person_id).in_([first_id] if second is None else [first_id, second])
+    session.exec(sa.update(MembershipRow).where(either, ONLY_BY_MAIL).values(started_by_email=True))
     session.add(LinkedRow(account=ref, maker=str(made.account), name=name, at=at))
     if second is None:
-        people.add_account(session, first, account)
+        people.add_account(session, first_id, account)
     else:
         brought = (
             select(MembershipRow.group_id, MembershipRow.number)
@@ -107,10 +110,10 @@ def join(
         )
         for group_id, number in session.exec(brought).all():
             session.add(PartRow(account=ref, group_id=group_id, number=number))
-        _move_account(session, ref, first)
-        _merge_into(session, first, second)
-    linking.delete_code(session, first)
-    linking.choose_for_messages(session, first, for_messages)
+        _move_account(session, ref, first_id)
+        _merge_into(session, first_id, second)
+    linking.delete_code(session, first_id)
+    linking.choose_for_messages(session, first_id, preferred)
 
 
 def absorb(session: Session, first: int, second: int) -> None:
@@ -122,25 +125,25 @@ def absorb(session: Session, first: int, second: int) -> None:
 def part(session: Session, person_id: int, linked: LinkedAccount, at: datetime) -> int:
     """Unlink an account with the memberships that it brought, and return the id of its new person."""
     ref = str(linked.account)
-    for_messages = linking.list_accounts(session, person_id)[0]
-    new = people.add_expected(session, linked.name, at)
+    preferred = linking.list_accounts(session, person_id)[0]
+    new_person_id = people.add_expected(session, linked.name, at)
     was_brought = sa.exists().where(
         PART.c.account == ref, PART.c.group_id == MEMBERSHIP.c.group_id, PART.c.number == MEMBERSHIP.c.number
     )
     session.exec(
         sa.update(MembershipRow)
         .where(col(MembershipRow.person_id) == person_id, was_brought)
-        .values(person_id=new)
+        .values(person_id=new_person_id)
     )
-    _move_account(session, ref, new)
+    _move_account(session, ref, new_person_id)
     for table in (PART, LINKED, CODE):
         session.exec(make_delete(table).where(table.c.account == ref))
-    if for_messages == linked.account:
+    if preferred == linked.account:
         remaining = linking.list_accounts(session, person_id)
         linking.choose_for_messages(
             session, person_id, linked.maker if linked.maker in remaining else remaining[0]
         )
-    return new
+    return new_person_id
 
 
 def _merge_into(session: Session, first: int, second: int) -> None:

@@ -7,7 +7,7 @@ from functools import cache
 from typing import Any, Final
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, delete, select, update
+from sqlmodel import Field, col, select, update
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.addresses import AccountRef, ChannelRef
@@ -15,13 +15,8 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.delivery_log import Reason
 from bot.models.interactions import UserLocale
-from bot.models.members import JoinMethod, Person, resolve_locale
-from bot.models.notifications import (
-    HOUR,
-    NotificationFrequency,
-    NotificationSchedule,
-    usual_rhythm,
-)
+from bot.models.members import JoinMethod, resolve_locale
+from bot.models.notifications import HOUR, NotificationFrequency, NotificationSchedule, usual_rhythm
 from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
@@ -43,7 +38,7 @@ from storage.members.invitations import WAS_ASKED
 from storage.members.people import PERSON_COLUMNS, as_person
 
 REFUSED: Final = "me refused"
-"""The kind of timer that is set when a private message is refused. Its subject is the address."""
+"""The kind of job that is set when a private message is refused. Its subject is the address."""
 DAILY: Final = "daily message"
 REMEMBERED: Final = timedelta(days=90)
 """After this time, an item is announced again as if it were new."""
@@ -54,7 +49,7 @@ TRIED_AGAIN: Final = timedelta(days=30)
 class MailboxRow(Model, table=True):
     """A person's notification settings, and when their last daily message was queued."""
 
-    __tablename__ = "mailbox"
+    __tablename__ = "notification_settings"
 
     person_id: int = personal_column(
         Text("settings of your messages"), foreign_key="person.id", primary_key=True
@@ -76,7 +71,7 @@ class MailboxRow(Model, table=True):
 class ToldRow(Model, table=True):
     """The latest notification that a person got about something. `NotifiedItem` describes the columns."""
 
-    __tablename__ = "told"
+    __tablename__ = "notified_item"
 
     person_id: int = personal_column(
         Text("things in your daily message"), foreign_key="person.id", primary_key=True
@@ -161,56 +156,34 @@ class NotificationSettings:
 MAILBOX, TOLD = table(MailboxRow), table(ToldRow)
 
 
-@cache  # Votes and planner timers run it, so it is built once.
+@cache  # Votes and planner jobs run it, so it is built once.
 def _select_mailbox(opt_in_platforms: tuple[str, ...]) -> sa.Select[*tuple[Any, ...]]:
     # An invited person who has not joined anywhere gets nothing but the invitation, unless they opt in.
-    first = sa.select(sa.func.min(MEMBERSHIP.c.invitation)).where(MEMBERSHIP.c.person_id == PERSON.c.id)
-    sits = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id, IS_CURRENT).correlate(PERSON)
-    wants = (sa.func.coalesce(MAILBOX.c.often, "") != "") & sits
-    has_come = (sa.func.coalesce(first.correlate(PERSON).scalar_subquery(), "") == "") | wants
+    invitation = sa.select(sa.func.min(MEMBERSHIP.c.invitation)).where(MEMBERSHIP.c.person_id == PERSON.c.id)
+    is_member = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id, IS_CURRENT).correlate(PERSON)
+    has_opted_in = (sa.func.coalesce(MAILBOX.c.often, "") != "") & is_member
+    has_joined = (sa.func.coalesce(invitation.correlate(PERSON).scalar_subquery(), "") == "") | has_opted_in
     # Platforms that need an opt-in come last, so that a person with another account need not be asked.
-    asked_first = [ACCOUNT.c.ref.startswith(f"{name}:") for name in opt_in_platforms]
+    needs_opt_in = [ACCOUNT.c.ref.startswith(f"{name}:") for name in opt_in_platforms]
     account = (
         sa.select(ACCOUNT.c.ref)
-        .where(ACCOUNT.c.person_id == PERSON.c.id, REACHED, has_come)
-        .order_by(ACCOUNT.c.told.desc(), *asked_first, ACCOUNT.c.id)
+        .where(ACCOUNT.c.person_id == PERSON.c.id, REACHED, has_joined)
+        .order_by(ACCOUNT.c.told.desc(), *needs_opt_in, ACCOUNT.c.id)
         .limit(1)
     )
-    return (
-        sa.select(MailboxRow, account.scalar_subquery(), *PERSON_COLUMNS)
-        .outerjoin_from(PERSON, MailboxRow, MAILBOX.c.person_id == PERSON.c.id)
-        .where(PERSON.c.id == sa.bindparam("person"))
-        .execution_options(populate_existing=True)  # `store_mailbox` bypasses loaded rows.
+    stored = (
+        MAILBOX.c.often,
+        MAILBOX.c.hour,
+        MAILBOX.c.quiet,
+        MAILBOX.c.invited,
+        MAILBOX.c.told_at,
+        MAILBOX.c.refused_at,
+        MAILBOX.c.is_first,
     )
-
-
-def _make_mailbox(
-    person_id: int,
-    person: Person,
-    account: AccountRef | None,
-    settings: MailboxRow | None,
-    *,
-    requires_opt_in: bool,
-) -> NotificationSettings:
-    reader = resolve_locale(person)
-    rhythm = usual_rhythm(reader.zone)
-    if settings and settings.often:  # Otherwise the quiet days follow the weekend of the person's time zone.
-        quiet = frozenset(map(int, settings.quiet))
-        rhythm = NotificationSchedule(
-            reader.zone, NotificationFrequency(settings.often), settings.hour or HOUR, quiet
-        )
-    return NotificationSettings(
-        person_id=person_id,
-        name=person.name,
-        reader=reader,
-        account=account,
-        rhythm=rhythm,
-        chosen=bool(settings and settings.often),
-        invited=bool(settings and settings.invited),
-        told_at=settings.told_at if settings else None,
-        refused_at=settings.refused_at if settings else None,
-        is_first=bool(settings and settings.is_first),
-        requires_opt_in=requires_opt_in,
+    return (
+        sa.select(*stored, account.scalar_subquery(), *PERSON_COLUMNS)
+        .outerjoin_from(PERSON, MAILBOX, MAILBOX.c.person_id == PERSON.c.id)
+        .where(PERSON.c.id == sa.bindparam("person"))
     )
 
 
@@ -220,11 +193,27 @@ def find_settings(session: Session, person_id: int) -> NotificationSettings | No
     row = session.exec(_select_mailbox(opt_in_platforms), params={"person": person_id}).first()
     if row is None:
         return None
-    settings, address, *person_columns = row
-    account = AccountRef.parse(address) if address else None
-    requires_opt_in = account is not None and account.platform in opt_in_platforms
-    return _make_mailbox(
-        person_id, as_person(*person_columns), account, settings, requires_opt_in=requires_opt_in
+    frequency, hour, quiet_days, was_asked, notified_at, refused_at, is_first, ref, *person_columns = row
+    account = AccountRef.parse(ref) if ref else None
+    person = as_person(*person_columns)
+    locale = resolve_locale(person)
+    if frequency:
+        quiet = frozenset(map(int, quiet_days))
+        schedule = NotificationSchedule(locale.zone, NotificationFrequency(frequency), hour or HOUR, quiet)
+    else:  # The quiet days follow the weekend of the person's time zone.
+        schedule = usual_rhythm(locale.zone)
+    return NotificationSettings(
+        person_id=person_id,
+        name=person.name,
+        reader=locale,
+        account=account,
+        rhythm=schedule,
+        chosen=bool(frequency),
+        invited=bool(was_asked),
+        told_at=notified_at,
+        refused_at=refused_at,
+        is_first=bool(is_first),
+        requires_opt_in=account is not None and account.platform in opt_in_platforms,
     )
 
 
@@ -244,7 +233,7 @@ def lock_mailbox(session: Session, person_id: int) -> NotificationSettings | Non
 REFUSES = sa.select(MAILBOX.c.person_id).where(
     MAILBOX.c.person_id == sa.bindparam("person", type_=sa.Integer), MAILBOX.c.refused_at.is_not(None)
 )
-"""For `hooks.inbox`."""
+"""The inbox query for a refused private message to the person."""
 
 
 def is_refused(session: Session, person_id: int) -> bool:
@@ -257,9 +246,9 @@ def _has_refused(person_id: sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
     return sa.exists().where(MAILBOX.c.person_id == person_id, MAILBOX.c.refused_at.is_not(None))
 
 
-_theirs = MEMBERSHIP.alias("theirs")
+_theirs = MEMBERSHIP.alias("other")
 UNREACHED = in_own_groups(_theirs, IS_COORDINATOR, is_sitting(_theirs), _has_refused(_theirs.c.person_id))
-"""For `hooks.inbox`, of coordinators."""
+"""The inbox query for members who refuse messages, in the groups that the person coordinates."""
 
 
 def members_not_reached(session: Session, group_id: int) -> list[tuple[int, str]]:
@@ -271,7 +260,7 @@ def members_not_reached(session: Session, group_id: int) -> list[tuple[int, str]
 
 
 def count_refused_invitations(session: Session, group_id: int) -> int:
-    """Count those of `members_not_reached` who were invited."""
+    """Count those of `list_bouncing_members` who were invited."""
     refused = WAS_ASKED, ONLY_BY_MAIL, _has_refused(MEMBERSHIP.c.person_id)
     query = sa.select(sa.func.count()).where(MEMBERSHIP.c.group_id == group_id, IS_CURRENT, *refused)
     return session.scalars(query).one()
@@ -302,33 +291,33 @@ def store_mailbox(session: Session, box: NotificationSettings) -> None:
 
 
 def _to_columns(box: NotificationSettings) -> dict[str, object]:
-    rhythm = box.rhythm
+    schedule = box.rhythm
     return {
         "person_id": box.person_id,
-        "often": rhythm.often if box.chosen else "",
-        "hour": rhythm.hour,
-        "quiet": "".join(map(str, sorted(rhythm.quiet))),
-        "invited": box.invited,
-        "told_at": box.told_at,
+        "frequency": schedule.often if box.chosen else "",
+        "hour": schedule.hour,
+        "quiet_days": "".join(map(str, sorted(schedule.quiet))),
+        "was_asked": box.invited,
+        "notified_at": box.told_at,
         "refused_at": box.refused_at,
-        "is_first": box.is_first,
+        "is_first_message": box.is_first,
     }
 
 
 def write_though_invited(session: Session, person_id: int) -> None:
     """Start sending messages to an invited person, whom the group still sees as invited."""
-    box = find_settings(session, person_id)
-    if box is not None and box.account is None:
-        store_mailbox(session, replace(box, chosen=True))
+    settings = find_settings(session, person_id)
+    if settings is not None and settings.account is None:
+        store_mailbox(session, replace(settings, chosen=True))
 
 
 def invite(session: Session, person_id: int) -> NotificationSchedule | None:
     """Record that a person is asked to opt in, and return their schedule. None if they were asked or have chosen."""
-    box = find_settings(session, person_id)
-    if box is None or box.chosen or box.invited:
+    settings = find_settings(session, person_id)
+    if settings is None or settings.chosen or settings.invited:
         return None
-    store_mailbox(session, replace(box, invited=True))
-    return box.rhythm
+    store_mailbox(session, replace(settings, invited=True))
+    return settings.rhythm
 
 
 _PERSON_OF_PARTICIPANT = sa.select(MEMBERSHIP.c.person_id).where(
@@ -345,7 +334,7 @@ def person_of(session: Session, group_id: int, participant: int) -> int | None:
 
 def list_person_ids(session: Session, group_id: int, participants: Iterable[int]) -> list[int]:
     """List the person ids of those participants who have not left."""
-    persons = (person_of(session, group_id, each) for each in participants)
+    persons = (person_of(session, group_id, number) for number in participants)
     return [person_id for person_id in persons if person_id is not None]
 
 
@@ -364,9 +353,9 @@ class NotifiedItem:
     place: int | None
     """Its position in that message. None once the message is no longer edited."""
     line: str = ""
-    """Packed words that the message shows instead, once the person has dealt with it."""
+    """The packed text that the message shows instead, once the person has dealt with it."""
     words: str
-    """A fingerprint of what they read. Empty if somebody has asked for it to be repeated."""
+    """A hash of what they read. Empty if somebody has asked for it to be repeated."""
     deadline: datetime | None
     told_at: datetime
     is_delivered: bool
@@ -405,8 +394,12 @@ def list_displayed(session: Session, person_id: int) -> list[NotifiedItem]:
 
 def told_since(session: Session, group_id: int, thing: str, since: datetime) -> list[int]:
     """List the ids of a group's people who were notified of something at or after a given time."""
-    told = (TOLD.c.person_id == MEMBERSHIP.c.person_id) & (TOLD.c.thing == thing) & (TOLD.c.told_at >= since)
-    query = sa.select(MEMBERSHIP.c.person_id).join(TOLD, told).where(MEMBERSHIP.c.group_id == group_id)
+    was_notified = (
+        (TOLD.c.person_id == MEMBERSHIP.c.person_id) & (TOLD.c.thing == thing) & (TOLD.c.told_at >= since)
+    )
+    query = (
+        sa.select(MEMBERSHIP.c.person_id).join(TOLD, was_notified).where(MEMBERSHIP.c.group_id == group_id)
+    )
     return list(session.scalars(query))
 
 
@@ -416,20 +409,31 @@ def save_notified(session: Session, person_id: int, item: NotifiedItem) -> None:
     session.exec(upsert(session, ToldRow), params={"person_id": person_id, **columns})
 
 
+# Each daily message runs these statements, so they are built once.
+_MARK_NOTIFIED = sa.update(MAILBOX).where(MAILBOX.c.person_id == sa.bindparam("person"))
+_IS_OWN_ITEM = TOLD.c.person_id == sa.bindparam("person")
+_DELETE_EXPIRED_ITEMS = sa.delete(TOLD).where(_IS_OWN_ITEM, TOLD.c.told_at < sa.bindparam("before"))
+_HAS_CARD = sa.exists().where(outbox.OUTBOX.c.subject == TOLD.c.message)
+_CLOSE_ITEMS = (
+    sa.update(TOLD)
+    .where(_IS_OWN_ITEM, TOLD.c.place.is_not(None), ~_HAS_CARD)
+    .values(position=None, replacement="")
+)
+
+
 def start_daily_message(session: Session, box: NotificationSettings, now: datetime) -> None:
     """Record that a daily message is queued, and stop editing earlier ones. Those that are still queued remain so."""
+    person = {"person": box.person_id}
+    if box.told_at is None:  # Otherwise the row exists.
+        session.exec(insert_or_ignore(session, MailboxRow, on=("person_id",)), params=_to_columns(box))
     # Only these two columns are overwritten, because the person may be saving their settings at the same time.
-    session.exec(insert_or_ignore(session, MailboxRow, on=("person_id",)), params=_to_columns(box))
-    settings = update(MailboxRow).where(col(MailboxRow.person_id) == box.person_id)
-    session.exec(settings.values(told_at=now, is_first=box.told_at is None))
+    session.exec(
+        _MARK_NOTIFIED, params={**person, "notified_at": now, "is_first_message": box.told_at is None}
+    )
     session.write_deferred()
     outbox.drop_settled_cards(session, DAILY, box.address)
-
-    is_own = col(ToldRow.person_id) == box.person_id
-    session.exec(delete(ToldRow).where(is_own, col(ToldRow.told_at) < now - REMEMBERED))
-    has_card = sa.exists().where(col(outbox.OutboxRow.subject) == ToldRow.message)
-    closed = update(ToldRow).where(is_own, col(ToldRow.place).is_not(None), ~has_card)
-    session.exec(closed.values(place=None, line=""))
+    session.exec(_DELETE_EXPIRED_ITEMS, params={**person, "before": now - REMEMBERED})
+    session.exec(_CLOSE_ITEMS, params=person)
 
 
 def _update_item(person_id: int, thing: str) -> sa.Update:
@@ -438,7 +442,9 @@ def _update_item(person_id: int, thing: str) -> sa.Update:
 
 def request_repeat(session: Session, person_id: int, thing: str, now: datetime) -> None:
     """Make the planner announce something, even if the person has heard of it or it is not normally announced."""
-    was_notified = session.exec(_update_item(person_id, thing).values(words="", is_delivered=True)).rowcount
+    was_notified = session.exec(
+        _update_item(person_id, thing).values(text_hash="", is_delivered=True)
+    ).rowcount
     if not was_notified and find_settings(session, person_id) is not None:
         item = NotifiedItem(
             thing=thing,
@@ -460,5 +466,5 @@ def mark_undelivered(session: Session, person: int, key: str, failed_message: st
 
 
 def set_line(session: Session, person: int, key: str, line: str) -> None:
-    """Show packed words in place of an item that has been dealt with."""
-    session.exec(_update_item(person, key).values(line=line))
+    """Show a packed text in place of an item that has been dealt with."""
+    session.exec(_update_item(person, key).values(replacement=line))

@@ -1,4 +1,4 @@
-"""Finding and exporting a person's data in every table, by the `personal` marks on the columns."""
+"""Finding and exporting a person's data in every table, by the marks of `personal_column`."""
 
 import json
 from collections.abc import Iterator, Mapping
@@ -21,7 +21,19 @@ from storage.polls.ballots import BALLOT, is_withheld
 from storage.polls.polls import POLL
 
 Condition = sa.ColumnElement[bool]
-INTERNAL = frozenset("id key hash folded line_folded rules result".split())
+INTERNAL = frozenset(
+    {
+        "id",
+        "key",
+        "hash",
+        "normalized_name",
+        "normalized_term",
+        "normalized_label",
+        "normalized_organization",
+        "rules",
+        "result",
+    }
+)
 """Columns that are not exported: they identify the row, repeat another column for searching, or are the group's."""
 NAMED = {
     "group": "",
@@ -29,8 +41,8 @@ NAMED = {
     "poll": "P",
     "decision": "D",
     "objection": "O",
-    "action": "A",
-    "rota": "R",
+    "action_item": "A",
+    "rotation": "R",
     "turn": "T",
 }
 """The prefix of the short id by which a reference such as `poll_id` is exported. If empty, the name is used."""
@@ -54,10 +66,7 @@ class Part:
     number: int
 
 
-# Statements on any table
-
-
-# Whose a row is
+# Finding the rows of a person in any table
 
 
 def naming(table: sa.Table) -> list[sa.Column[Any]]:
@@ -88,7 +97,7 @@ def names_them(column: sa.Column[Any], person_id: int) -> Condition:
             return column == person_id
         theirs = column.in_(sa.select(key.column).where(is_theirs(key.column.table, person_id)))
         if key.column.table is MEMBERSHIP and "poll_id" in column.table.primary_key.columns:
-            # Votes have no index by seat, which would slow down each of them. They are found by their polls.
+            # Votes have no index by membership, which would slow each down. They are found by their polls.
             polls = sa.select(POLL.c.id).join(MEMBERSHIP, MEMBERSHIP.c.group_id == POLL.c.group_id)
             return theirs & column.table.c.poll_id.in_(
                 polls.where(MEMBERSHIP.c.person_id == person_id).correlate(None)
@@ -96,10 +105,14 @@ def names_them(column: sa.Column[Any], person_id: int) -> Condition:
         return theirs
     if column.name == "account":
         return column.in_(sa.select(ACCOUNT.c.ref).where(ACCOUNT.c.person_id == person_id))
-    seat = MEMBERSHIP.alias()
-    is_them = (seat.c.person_id == person_id) & (seat.c.number == column)
+    membership = MEMBERSHIP.alias()
+    is_them = (membership.c.person_id == person_id) & (membership.c.number == column)
     # Here and below, automatic correlation would reach only the directly enclosing query.
-    return sa.exists().where(is_them, seat.c.group_id == _group_of(column.table)).correlate_except(seat)
+    return (
+        sa.exists()
+        .where(is_them, membership.c.group_id == _group_of(column.table))
+        .correlate_except(membership)
+    )
 
 
 def _group_of(table: sa.Table) -> sa.ColumnElement[int]:
@@ -107,9 +120,9 @@ def _group_of(table: sa.Table) -> sa.ColumnElement[int]:
     if "group_id" in table.c:
         return table.c.group_id
     key = next(key for key in table.foreign_keys if "group_id" in key.column.table.c)
-    above = key.column.table.alias()
-    group = sa.select(above.c.group_id).where(above.c[key.column.name] == key.parent)
-    return group.correlate_except(above).scalar_subquery()
+    parent = key.column.table.alias()
+    group = sa.select(parent.c.group_id).where(parent.c[key.column.name] == key.parent)
+    return group.correlate_except(parent).scalar_subquery()
 
 
 # The person's accounts and groups
@@ -131,8 +144,8 @@ def parts(session: Session, person_id: int) -> list[Part]:
     query = sa.select(MEMBERSHIP.c.group_id, GROUP.c.name, MEMBERSHIP.c.number).join(
         GROUP, GROUP.c.id == MEMBERSHIP.c.group_id
     )
-    mine = query.where(MEMBERSHIP.c.person_id == person_id).distinct()
-    statement = mine.order_by(MEMBERSHIP.c.group_id, MEMBERSHIP.c.number)
+    own = query.where(MEMBERSHIP.c.person_id == person_id).distinct()
+    statement = own.order_by(MEMBERSHIP.c.group_id, MEMBERSHIP.c.number)
     return [Part(*row) for row in session.exec(statement).all()]
 
 
@@ -151,15 +164,19 @@ def all_of(session: Session, person_id: int) -> Iterator[Holding]:
             title = columns[0].info["personal"].title
             for row in session.exec(_select_exported(table, person_id)).mappings().all():
                 yield _holding(table.name, title, dict(row))
-    for part in parts(session, person_id):
-        for deed in contributions.deeds(session, part.group_id, part.number):
-            values = {"group": part.group, "seq": deed.seq, "at": deed.at, "kind": deed.kind}
+    for participation in parts(session, person_id):
+        for entry in contributions.deeds(session, participation.group_id, participation.number):
+            values = {"group": participation.group, "seq": entry.seq, "at": entry.at, "kind": entry.kind}
             title = Text("what the record says that you did")
-            yield _holding("entry", title, {**values, "subject": deed.subject})
-        for word in contributions.words(session, part.group_id, part.number):
-            values = {"group": part.group, "seq": word.seq, "field": word.field}
+            yield _holding("audit_entry", title, {**values, "subject": entry.subject})
+        for personal_value in contributions.words(session, participation.group_id, participation.number):
+            values = {"group": participation.group, "seq": personal_value.seq, "field": personal_value.field}
             title = Text("your words beside the record")
-            yield _holding("opening", title, {**values, "value": word.value, "salt": word.salt})
+            yield _holding(
+                "personal_value",
+                title,
+                {**values, "value": personal_value.value, "salt": personal_value.salt},
+            )
     for account in accounts(session, person_id):
         query = sa.select(OUTBOX.c.kind, OUTBOX.c.address, OUTBOX.c.state, OUTBOX.c.not_before)
         query = query.where(OUTBOX.c.address == conversation(account)).order_by(OUTBOX.c.id)
@@ -169,23 +186,23 @@ def all_of(session: Session, person_id: int) -> Iterator[Holding]:
 
 def _select_exported(table: sa.Table, person_id: int) -> sa.Select[*tuple[Any, ...]]:
     """Select a person's rows of a table, with the columns labelled as in the export."""
-    shown: dict[str, sa.ColumnElement[Any]] = {}
+    columns_by_name: dict[str, sa.ColumnElement[Any]] = {}
     for column in table.c:
         target = column.name.removesuffix("_id")
         if column.name.endswith("_id") and target in NAMED:
-            shown[target] = _known_as(column, target).label(target)
+            columns_by_name[target] = _known_as(column, target).label(target)
         elif not column.foreign_keys and column.name not in INTERNAL:
-            shown[column.name] = column
+            columns_by_name[column.name] = column
     theirs = is_theirs(table, person_id)
     if table is BALLOT:
         theirs &= ~is_withheld(BALLOT)
-    return sa.select(*shown.values()).where(theirs).order_by(*table.primary_key.columns)
+    return sa.select(*columns_by_name.values()).where(theirs).order_by(*table.primary_key.columns)
 
 
 def _known_as(column: sa.Column[Any], target: str) -> sa.ColumnElement[str]:
-    above = metadata.tables[target].alias()
-    known = short_id_in(above, NAMED[target]) if NAMED[target] else above.c.name
-    return sa.select(known).where(above.c.id == column).scalar_subquery()
+    parent = metadata.tables[target].alias()
+    identifier = short_id_in(parent, NAMED[target]) if NAMED[target] else parent.c.name
+    return sa.select(identifier).where(parent.c.id == column).scalar_subquery()
 
 
 def _holding(table: str, title: Text, row: Mapping[str, Any]) -> Holding:

@@ -15,25 +15,25 @@ from storage.engine import outbox
 from storage.groups.tables import GROUP, MEMBERSHIP, PERSON
 
 SWEEP: Final = "privacy sweep"
-"""The daily timer."""
+"""The kind of the daily job."""
 
 
 class Forgetting(Model, table=True):
     """The countdown to a person's erasure, or their request to keep their data."""
 
-    __tablename__ = "forgetting"
+    __tablename__ = "retention_countdown"
 
     person_id: int = personal_column(
         Text("warnings before your data is erased"), foreign_key="person.id", primary_key=True
     )
     is_kept: bool = False
-    """Whether they asked, at the time `at`, to keep their data."""
+    """Whether they asked, at the time `started_at`, to keep their data."""
     at: datetime = datetime_column()
     """When the warning was planned."""
     is_warned: bool = False
     """Whether the warning was delivered. It is also true if they have no account, and coordinators are notified."""
     days: int = 0
-    """The number of days on which the timer has run since. A clock that jumps ahead adds at most one."""
+    """The number of days on which the job has run since. A clock that jumps ahead adds at most one."""
     counted_at: datetime = datetime_column()
 
 
@@ -41,7 +41,7 @@ FORGETTING = table(Forgetting)
 WARNED = sa.select(FORGETTING.c.person_id).where(
     FORGETTING.c.person_id == sa.bindparam("person", type_=sa.Integer), ~FORGETTING.c.is_kept
 )
-"""For `hooks.inbox`."""
+"""The inbox query for the person's running countdown."""
 
 
 def plan_sweep(session: Session, at: datetime) -> None:
@@ -110,7 +110,7 @@ def is_idle(session: Session, person_id: int, since: datetime) -> bool:
 
 
 def to_warn(session: Session, since: datetime, most: int) -> list[int]:
-    """List the ids of up to `most` people who have been inactive since a given time and have no countdown yet."""
-    is_under_way = sa.exists().where(FORGETTING.c.person_id == PERSON.c.id, ~FORGETTING.c.is_kept)
-    query = _select_idle(since).where(~is_under_way).order_by(PERSON.c.id).limit(most)
+    """List the ids of up to `limit` people who have been inactive since a given time and have no countdown yet."""
+    has_countdown = sa.exists().where(FORGETTING.c.person_id == PERSON.c.id, ~FORGETTING.c.is_kept)
+    query = _select_idle(since).where(~has_countdown).order_by(PERSON.c.id).limit(most)
     return list(session.scalars(query))

@@ -24,7 +24,7 @@ from storage.groups.tables import (
 )
 
 YEARLY: Final = "words yearly"
-"""The timer that fires when a member's statement is a year old. Its subject is "group/participant"."""
+"""The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 
 class OwnTexts(NamedTuple):
@@ -91,7 +91,7 @@ def answer_proposal(session: Session, poll_id: int, entry: int) -> None:
 class AskedMemberRow(Model, table=True):
     """An open request to a member to make or confirm their statement of interest."""
 
-    __tablename__ = "asked_member"
+    __tablename__ = "statement_request"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     participant: int = personal_column(Text("questions about your statement of interest"), primary_key=True)
@@ -109,7 +109,7 @@ class AskedMember(NamedTuple):
 
 ASKED = table(AskedMemberRow)
 WAITING = in_own_groups(ASKED, ASKED.c.participant == MEMBERSHIP.c.number)
-"""For `hooks.inbox`."""
+"""The inbox query for the person's open requests."""
 
 
 def ask_member(session: Session, group_id: int, participant: int, at: datetime) -> None:
@@ -124,7 +124,7 @@ def is_asked(session: Session, group_id: int, participant: int) -> bool:
 
 
 def of_person(session: Session, person_id: int) -> list[AskedMember]:
-    """List a person's open requests in the groups in which they are present."""
+    """List a person's open requests in the groups in which they are active."""
     is_addressee = (MEMBERSHIP.c.group_id == ASKED.c.group_id) & (MEMBERSHIP.c.number == ASKED.c.participant)
     query = (
         sa.select(ASKED.c.group_id, ASKED.c.participant, ASKED.c.since, GROUP.c.member_question)

@@ -1,0 +1,1 @@
+"""Connections, transactions, backups and health checks."""

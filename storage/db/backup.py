@@ -1,4 +1,4 @@
-"""Copies an SQLite database while the bot runs, checks the copy, and marks it (storage/db/restore_check.py)."""
+"""Online backups of an SQLite database. Each is checked, and marked for `storage.db.restore_check`."""
 
 from __future__ import annotations
 
@@ -12,13 +12,21 @@ from storage.db.database import PRIVATE, Database, as_trouble
 from storage.db.errors import StorageError, StorageErrorKind
 
 SECRETS = ("poll_secret", "secret_ballot")
-"""Tables with the keys and votes of secret polls that are open."""
+"""The tables with the keys and ballots of open secret polls."""
 
 
 def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -> int:
-    """Copies the database to a file that only its owner can read. `at`: now. With `secrets` also secret votes: only to
-    go back to an older version. Returns the number of groups in the copy. Raises StorageError, and then there is no
-    copy."""
+    """Copy the database to a file that only its owner can read, and return the number of groups in it.
+
+    Args:
+        database: The SQLite database.
+        destination: The path of the backup.
+        now: The time with which the backup is marked.
+        include_secrets: Whether to copy open secret ballots. Use it only for rolling back a migration.
+
+    Raises:
+        StorageError: The database is missing or is not SQLite, or the copy is damaged. No file is left behind.
+    """
     path = database.path
     if path is None:
         raise StorageError(
@@ -29,29 +37,29 @@ def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -
         raise StorageError(
             StorageErrorKind.UNREACHABLE, f"There is no database at {path}, so there is nothing to copy."
         )
-    begun = to.with_name(f"{to.name}.part")
-    begun.unlink(missing_ok=True)
-    begun.touch(PRIVATE)
+    partial_file = to.with_name(f"{to.name}.part")
+    partial_file.unlink(missing_ok=True)
+    partial_file.touch(PRIVATE)
     try:
         with (
             as_trouble(),
             closing(sqlite3.connect(path, timeout=5)) as source,
-            closing(sqlite3.connect(begun, isolation_level=None)) as target,
+            closing(sqlite3.connect(partial_file, isolation_level=None)) as target,
         ):
             source.backup(target)
-            target.execute("PRAGMA journal_mode=DELETE")  # All of it in one file.
+            target.execute("PRAGMA journal_mode=DELETE")  # A backup must be a single file.
             restore_check.mark(target, at)
             if not secrets:
                 target.execute("PRAGMA secure_delete=ON")
                 for table in SECRETS:
-                    target.execute(f"DELETE FROM {table}")  # noqa: S608 - one of ours
-            faults = target.execute("PRAGMA quick_check(1)").fetchone()[0]
-            if faults != "ok":
+                    target.execute(f"DELETE FROM {table}")  # noqa: S608 - the table name is a constant
+            check_result = target.execute("PRAGMA quick_check(1)").fetchone()[0]
+            if check_result != "ok":
                 raise StorageError(
-                    StorageErrorKind.DAMAGED, f"The copy is not whole, so it was thrown away: {faults}"
+                    StorageErrorKind.DAMAGED, f"The copy is not whole, so it was thrown away: {check_result}"
                 )
-            (groups,) = target.execute('SELECT count(*) FROM "group"').fetchone()
-        begun.replace(to)
+            (group_count,) = target.execute('SELECT count(*) FROM "group"').fetchone()
+        partial_file.replace(to)
     finally:
-        begun.unlink(missing_ok=True)
-    return int(groups)
+        partial_file.unlink(missing_ok=True)
+    return int(group_count)

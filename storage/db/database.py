@@ -1,4 +1,4 @@
-"""Opens a database: its address, its version, its connections."""
+"""Opening a database: its URL, its connections, its file lock and its schema version."""
 
 from __future__ import annotations
 
@@ -21,30 +21,31 @@ _VERSION = re.compile(r"[0-9]{4}")
 _VERSION_TABLE = """CREATE TABLE alembic_version (
     version_num VARCHAR(32) NOT NULL, CONSTRAINT alembic_version_pkc PRIMARY KEY (version_num)
 )"""
-"""As Alembic makes it."""
+"""The table as Alembic creates it."""
 OLDEST_SQLITE = (3, 35, 0)
 """The first version with RETURNING."""
 _STATEMENTS = 1000
-"""Kept compiled on each connection: more than we have. The drivers would keep about a hundred."""
+"""More than the number of statements in this package. The drivers' default is about a hundred."""
 _SCHEMA_LOCK = 0x436F6E76
-"""The number of our lock on PostgreSQL."""
+"""The key of the advisory lock for schema changes on PostgreSQL."""
 
 
 def head_version() -> str:
-    """The newest version: the number of the last migration."""
+    """Return the newest schema version, which is the number of the last migration."""
     return max(path.name.partition("_")[0] for path in MIGRATIONS.glob("[0-9]*.py"))
 
 
 class Database:
-    """One database by its URL: `sqlite:///convenor.db` or `postgresql+psycopg://…`.
+    """A database, given by its URL: `sqlite:///convenor.db` or `postgresql+psycopg://…`.
 
-    Raises StorageError when the URL is none of these.
+    Raises:
+        StorageError: The URL has another form, or SQLite is too old.
     """
 
     patience = 5.0
-    """Seconds that SQLite waits while another program has locked the file."""
+    """How long SQLite waits while another program has locked the file."""
     folder = Path()
-    """Where our files beside a PostgreSQL database are: the folder in which we run."""
+    """The directory for the sidecar files of a PostgreSQL database. It is the working directory."""
 
     def __init__(self, url: str) -> None:
         try:
@@ -56,11 +57,11 @@ class Database:
             else:
                 raise ArgumentError(url)
             self.engine = _create_engine(self.url)
-        except (ArgumentError, NoSuchModuleError) as fault:
+        except (ArgumentError, NoSuchModuleError) as error:
             raise StorageError(
                 StorageErrorKind.UNREACHABLE,
                 "The database URL cannot be read. Write sqlite:///FILE or postgresql+psycopg://USER@HOST/NAME.",
-            ) from fault
+            ) from error
         self.dialect = self.engine.dialect
         self.sqlite = self.dialect.name == "sqlite"
         if self.sqlite and sqlite3.sqlite_version_info < OLDEST_SQLITE:
@@ -73,23 +74,29 @@ class Database:
 
     @property
     def path(self) -> Path | None:
-        """The file of an SQLite database."""
+        """The file of an SQLite database, or None for PostgreSQL."""
         return Path(self.url.database) if self.sqlite and self.url.database else None
 
     def beside(self, end: str) -> Path:
-        """A file of ours that belongs to the database."""
+        """Return the path of the file with this suffix that accompanies the database."""
         if self.path is not None:
             return self.path.with_name(self.path.name + end)
         return self.folder / f"{self.url.database}.db{end}"
 
     def connect(self, *, writes: bool) -> Any:
-        """A connection of the driver, without automatic transactions. If it does not write, each transaction
-        sees one state. Raises StorageError."""
+        """Open a driver connection without automatic transactions.
+
+        Unless it `writes`, it is read-only and each transaction sees one snapshot.
+
+        Raises:
+            StorageError: The database cannot be opened.
+        """
         with as_trouble():
             if not self.sqlite:
-                arguments, named = self.dialect.create_connect_args(self.url)
-                connection: Any = self.dialect.connect(*arguments, **named)
-                connection.prepare_threshold, connection.prepared_max = 0, _STATEMENTS  # From the first use.
+                arguments, options = self.dialect.create_connect_args(self.url)
+                connection: Any = self.dialect.connect(*arguments, **options)
+                # Prepare at the first use.
+                connection.prepare_threshold, connection.prepared_max = 0, _STATEMENTS
                 if not writes:
                     self.dialect.set_isolation_level(connection, "REPEATABLE READ")
                     connection.read_only = True
@@ -126,19 +133,28 @@ class Database:
         return self._engines[writes]
 
     def take(self) -> None:
-        """Locks an SQLite file against a second bot, until `release`. Raises StorageError."""
+        """Lock an SQLite file against a second instance until `release_lock`, and make it private.
+
+        Raises:
+            StorageError: Another instance holds the lock, or the directory is missing or read-only.
+        """
         if self.path is None:
             return
         self._lock = _locked(self.path.resolve())
         _keep_private(self.path)
 
     def release(self) -> None:
+        """Release the file lock, if it is held."""
         if self._lock is not None:
             self._lock.close()
             self._lock = None
 
     def version(self) -> str | None:
-        """The version of the schema; None for an empty database. Raises StorageError."""
+        """Return the schema version, or None for an empty database.
+
+        Raises:
+            StorageError: The database cannot be read, or belongs to another program.
+        """
         with as_trouble(), self.engine.connect() as connection:
             tables = set(sa.inspect(connection).get_table_names())
             if "alembic_version" in tables:
@@ -154,33 +170,45 @@ class Database:
         return None
 
     def prepare(self) -> None:
-        """Makes the tables in an empty database. Raises StorageError, also for another version."""
-        version, ours = self.version(), head_version()
+        """Create the tables in an empty database, or check that an existing schema is current.
+
+        Raises:
+            StorageError: The database cannot be used, or has another version.
+        """
+        version, head = self.version(), head_version()
         if version is None:
-            self._create(ours)
-        elif version > ours:
+            self._create(head)
+        elif version > head:
             raise newer(version)
-        elif version < ours:
+        elif version < head:
             raise StorageError(
                 StorageErrorKind.OLDER,
-                f"This database is of an older version ({version}, ours is {ours})."
+                f"This database is of an older version ({version}, ours is {head})."
                 " Bring it to ours with: convenor migrate",
             )
 
     def add_outside_tables(self) -> None:
-        """Makes the tables that features of other packages declare, if they are missing. Our migrations know
-        nothing of them. Raises StorageError."""
+        """Create any missing tables that plugins declare. The migrations do not cover them.
+
+        Raises:
+            StorageError: The database cannot be written to.
+        """
         from storage.db.registry import metadata
 
         with self.schema_change() as connection:
             metadata.create_all(
-                connection, [each for each in metadata.sorted_tables if not each.info["is_ours"]]
+                connection, [table for table in metadata.sorted_tables if not table.info["is_ours"]]
             )
 
     @contextmanager
     def schema_change(self) -> Iterator[sa.Connection]:
-        """A transaction for changes of the schema, one instance at a time. On SQLite foreign keys are off:
-        else a table that is rebuilt would delete rows that refer to it. Raises StorageError."""
+        """Open a transaction for schema changes, which one instance at a time can hold.
+
+        On SQLite, foreign keys are off. Otherwise rebuilding a table would delete the rows that refer to it.
+
+        Raises:
+            StorageError: The database cannot be written to.
+        """
         engine = _create_engine(self.url)
         if self.sqlite:
             sa.event.listen(engine, "connect", _by_hand)
@@ -197,7 +225,7 @@ class Database:
             share_conditions()
         with self.schema_change() as connection:
             if sa.inspect(connection).has_table("alembic_version"):
-                return  # Another instance was first.
+                return  # Another instance has just created it.
             metadata.create_all(connection, checkfirst=False)
             connection.execute(sa.text(_VERSION_TABLE))
             connection.execute(sa.text("INSERT INTO alembic_version VALUES (:version)"), {"version": version})
@@ -211,6 +239,7 @@ def _create_engine(url: sa.URL, **options: Any) -> sa.Engine:
 
 
 def newer(version: str) -> StorageError:
+    """Build the error for a database whose schema is newer than this program."""
     return StorageError(
         StorageErrorKind.NEWER,
         f"This database was made by a newer Convenor (its version is {version}, ours is {head_version()})."
@@ -219,19 +248,19 @@ def newer(version: str) -> StorageError:
 
 
 def _by_hand(connection: sqlite3.Connection, _record: object) -> None:
-    """Python would commit at each change of the schema."""
+    """Turn off foreign keys, and the driver's commit at each schema change."""
     connection.isolation_level = None
     connection.execute("PRAGMA foreign_keys=OFF")
 
 
 @contextmanager
 def as_trouble() -> Iterator[None]:
-    """Turns errors of the driver into StorageTrouble, if an operator can mend them."""
+    """Raise `StorageError` in place of the driver errors that an operator can fix."""
     try:
         yield
-    except Exception as fault:
-        if trouble := trouble_of(fault):
-            raise trouble from fault
+    except Exception as error:
+        if storage_error := trouble_of(error):
+            raise storage_error from error
         raise
 
 
@@ -240,37 +269,37 @@ PRIVATE = 0o600
 
 
 def _keep_private(path: Path) -> None:
-    """SQLite gives its other files the same permissions."""
+    """Make the database files private. SQLite gives new ones the permissions of the main file."""
     path.touch(PRIVATE)
-    for file in (path, *(path.with_name(path.name + end) for end in ("-wal", "-shm", ".lock"))):
+    for file in (path, *(path.with_name(path.name + suffix) for suffix in ("-wal", "-shm", ".lock"))):
         if file.exists() and file.stat().st_mode & 0o077:
             file.chmod(PRIVATE)
 
 
 def _locked(path: Path) -> IO[str]:
-    """Locks a file beside the database. If we die, the system frees it."""
+    """Lock a file beside the database. The operating system releases it if the process dies."""
     import fcntl
 
     try:
         handle = Path(f"{path}.lock").open("a+", encoding="ascii")  # noqa: SIM115 - it stays open
-    except FileNotFoundError as fault:
+    except FileNotFoundError as error:
         raise StorageError(
             StorageErrorKind.UNREACHABLE,
             f"The folder {path.parent} for the database does not exist. Make it, or set CONVENOR_DATABASE_URL.",
-        ) from fault
-    except OSError as fault:
+        ) from error
+    except OSError as error:
         raise StorageError(
             StorageErrorKind.READ_ONLY,
             "The database's folder cannot be written to. Give this user write permission on it.",
-        ) from fault
+        ) from error
     try:
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError as fault:
+    except OSError as error:
         handle.close()
         raise StorageError(
             StorageErrorKind.IN_USE,
             "Another Convenor is running on this database. Stop it first, or use another database.",
-        ) from fault
+        ) from error
     handle.truncate(0)
     handle.write(str(os.getpid()))
     handle.flush()

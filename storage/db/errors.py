@@ -1,4 +1,4 @@
-"""Faults of the database itself, in words that tell the operator what to do."""
+"""Database errors, with messages that tell the operator what to do."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from bot.ports import UnavailableError
 
 
 class StorageErrorKind(StrEnum):
+    """The reason why a database cannot be used."""
+
     LOCKED = "locked"
     IN_USE = "in_use"
     READ_ONLY = "read_only"
@@ -27,7 +29,7 @@ class StorageErrorKind(StrEnum):
 
 
 class StorageError(UnavailableError):
-    """The database cannot be used; `str()` is one or two sentences for the operator."""
+    """The database cannot be used. `str()` gives one or two sentences for the operator."""
 
     def __init__(self, kind: StorageErrorKind, message: str) -> None:
         super().__init__(message)
@@ -46,7 +48,7 @@ _UNWRITTEN = {
         "I could not save this, because the database is read-only. What was saved before is safe. Please try later."
     ),
 }
-"""What people read of it."""
+"""What users are told when the database can be read but not written to."""
 
 _SIGNS = (
     (
@@ -83,14 +85,14 @@ _SIGNS = (
 
 
 def trouble_of(fault: BaseException) -> StorageError | None:
-    """The trouble behind a driver's exception, if it is one that an operator can mend."""
+    """Return the `StorageError` for a driver's exception, or None unless an operator can fix its cause."""
     fault = _unwrapped(fault)
     module = type(fault).__module__.partition(".")[0]
     if module not in ("sqlite3", "psycopg", "sqlalchemy"):
         return None
     text = str(fault).lower()
-    for signs, kind, message in _SIGNS:
-        if any(sign in text for sign in signs):
+    for fragments, kind, message in _SIGNS:
+        if any(fragment in text for fragment in fragments):
             return StorageError(kind, message)
     if module == "psycopg" and type(fault).__name__ in (
         "OperationalError",
@@ -110,6 +112,7 @@ def _unwrapped(fault: BaseException) -> BaseException:
 
 
 def of_driver(fault: BaseException) -> bool:
+    """Return whether an exception comes from the PostgreSQL driver."""
     return type(_unwrapped(fault)).__module__.startswith("psycopg")
 
 
@@ -140,5 +143,5 @@ def hide_values(context: ExceptionContext) -> None:
         return
     # The primary message of a data exception (class 22) quotes the rejected value, too.
     message = "invalid value" if diagnostic.sqlstate.startswith("22") else diagnostic.message_primary
-    for each in filter(None, (error, context.sqlalchemy_exception)):
-        each.args = (f"({type(error).__name__}) {message}",)
+    for exception in filter(None, (error, context.sqlalchemy_exception)):
+        exception.args = (f"({type(error).__name__}) {message}",)

@@ -1,4 +1,4 @@
-"""Checks a database for `convenor check`. Changes nothing."""
+"""Read-only checks of a database, for `convenor check`."""
 
 from __future__ import annotations
 
@@ -28,15 +28,13 @@ from storage.engine.outbox import OUTBOX, OutboxState
 from storage.groups.tables import CHANNEL, GROUP, IS_COORDINATOR, MEMBERSHIP
 
 ROOM = 100 * 2**20
-"""Bytes that a disk should have free."""
 SLACK = timedelta(minutes=2)
-"""Clocks may differ by so much."""
 READ_AT_ONCE = 1000
 _MEETS = GROUP.c.stage != GroupStatus.CLOSED.value
 
 
 def findings(database: Database, now: datetime) -> Iterator[CheckResult]:
-    """All findings. Ends early if the database cannot be read."""
+    """Yield the result of each check. It stops early if the database cannot be read."""
     path = database.path
     if path is not None:
         if not path.parent.is_dir():
@@ -64,36 +62,36 @@ def findings(database: Database, now: datetime) -> Iterator[CheckResult]:
                     "copy", f"this is a copy of {restore_check.named(since)}", "Run: convenor restore"
                 )
             yield from _contents(database, now)
-    except StorageError as trouble:
-        yield CheckResult("database", "cannot be used", str(trouble))
+    except StorageError as error:
+        yield CheckResult("database", "cannot be used", str(error))
 
 
 def homes(database: Database, platform: str) -> list[ChannelRef]:
-    """The channels of groups on a platform. None if the database cannot be read."""
-    there = sa.select(CHANNEL.c.channel).join(GROUP, GROUP.c.id == CHANNEL.c.group_id)
-    there = there.where(CHANNEL.c.channel.like(f"{platform}:%"), _MEETS).order_by(CHANNEL.c.channel)
-    return [ChannelRef.parse(home) for (home,) in _read(database, there)]
+    """List the channels of all open groups on a platform. The list is empty if the database cannot be read."""
+    query = sa.select(CHANNEL.c.channel).join(GROUP, GROUP.c.id == CHANNEL.c.group_id)
+    query = query.where(CHANNEL.c.channel.like(f"{platform}:%"), _MEETS).order_by(CHANNEL.c.channel)
+    return [ChannelRef.parse(address) for (address,) in _read(database, query)]
 
 
 def coordinators(database: Database) -> list[tuple[str, int]]:
-    """The name of each group that is not closed, and how many coordinate it. None if the database cannot be read."""
-    number = (
+    """List each open group's name and number of coordinators. The list is empty if the database cannot be read."""
+    coordinator_count = (
         sa.select(sa.func.count())
         .select_from(MEMBERSHIP)
         .where(MEMBERSHIP.c.group_id == GROUP.c.id, IS_COORDINATOR)
     )
-    groups = sa.select(GROUP.c.name, number.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
-    return [(name, count) for name, count in _read(database, groups)]
+    query = sa.select(GROUP.c.name, coordinator_count.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
+    return [(name, count) for name, count in _read(database, query)]
 
 
 def secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
-    """Whether CONVENOR_SECRET_KEY opens all that is kept encrypted. Nothing while there is no such thing."""
+    """Yield whether CONVENOR_SECRET_KEY decrypts all values in the vault, or nothing if there are none."""
     encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.space.startswith(vault.PLAIN))
     values = [value for (value,) in _read(database, encrypted)]
-    if unread := vault.count_unreadable(values, secret):
+    if unreadable := vault.count_unreadable(values, secret):
         yield CheckResult(
             "secret key",
-            f"{unread:,} of {len(values):,} stored addresses and tokens cannot be read with it",
+            f"{unreadable:,} of {len(values):,} stored addresses and tokens cannot be read with it",
             "Put the earlier CONVENOR_SECRET_KEY back, from your copy of the file .env.",
         )
     elif values:
@@ -133,11 +131,10 @@ def _version(version: str, head: str) -> CheckResult:
 
 
 def _file(database: Database) -> Iterator[CheckResult]:
-    """Checks the file of an SQLite database."""
     try:
         database.take()
-    except StorageError as trouble:
-        if trouble.kind is not StorageErrorKind.IN_USE:
+    except StorageError as error:
+        if error.kind is not StorageErrorKind.IN_USE:
             raise
         yield CheckResult("lock", "a Convenor is running on this database")
     else:
@@ -154,22 +151,22 @@ def _file(database: Database) -> Iterator[CheckResult]:
 
 
 def _quick(connection: sqlite3.Connection) -> CheckResult:
-    faults = [row[0] for row in connection.execute("PRAGMA quick_check(3)") if row[0] != "ok"]
-    torn = connection.execute("PRAGMA foreign_key_check").fetchall()
-    if faults or torn:
-        fault = f"{faults[0]}" if faults else f"{len(torn)} rows refer to nothing"
+    problems = [row[0] for row in connection.execute("PRAGMA quick_check(3)") if row[0] != "ok"]
+    dangling = connection.execute("PRAGMA foreign_key_check").fetchall()
+    if problems or dangling:
+        problem = f"{problems[0]}" if problems else f"{len(dangling)} rows refer to nothing"
         return CheckResult(
-            "contents", fault, "Stop Convenor, keep a copy of the file, and restore the last backup."
+            "contents", problem, "Stop Convenor, keep a copy of the file, and restore the last backup."
         )
     return CheckResult("contents", "every page and every reference is whole")
 
 
 def _contents(database: Database, now: datetime) -> Iterator[CheckResult]:
-    """Checks the tables, the time of the last entry, and each group's record."""
-    if lacking := _lacking(database):
+    """Check the tables, the time of the last audit entry, the outbox and each group's audit log."""
+    if missing := _lacking(database):
         yield CheckResult(
             "tables",
-            f"this version misses {', '.join(lacking[:3])}",
+            f"this version misses {', '.join(missing[:3])}",
             "Use the Convenor that made this database, or restore a copy.",
         )
         return
@@ -186,56 +183,61 @@ def _contents(database: Database, now: datetime) -> Iterator[CheckResult]:
 
 
 def _messages(connection: sa.Connection) -> Iterator[CheckResult]:
-    """Outages, and messages that were given up."""
-    for place, since, why in connection.execute(sa.select(OUTAGE.c.place, OUTAGE.c.since, OUTAGE.c.why)):
+    """Report outages, and the numbers of queued messages and dead letters."""
+    for address_prefix, since, reason in connection.execute(
+        sa.select(OUTAGE.c.place, OUTAGE.c.since, OUTAGE.c.why)
+    ):
         yield CheckResult(
-            place.rstrip(":/"),
-            f"takes no messages since {since:%Y-%m-%d %H:%M} UTC: {why}",
+            address_prefix.rstrip(":/"),
+            f"takes no messages since {since:%Y-%m-%d %H:%M} UTC: {reason}",
             "They wait, and are posted when it answers. See below whether it accepts our token.",
         )
     states = sa.select(OUTBOX.c.state, sa.func.count()).group_by(OUTBOX.c.state)
-    counts: dict[str, int] = {each.state: each[1] for each in connection.execute(states)}
-    waiting, parked = (
+    counts: dict[str, int] = {row.state: row[1] for row in connection.execute(states)}
+    queued, dead_letters = (
         counts.get(OutboxState.PENDING, 0) + counts.get(OutboxState.SENDING, 0),
         counts.get(OutboxState.PARKED, 0),
     )
-    mend = "The coordinators of these groups see why in /inbox, and can post them again." if parked else ""
-    yield CheckResult("messages", f"{waiting} wait, {parked} could not be posted", mend)
+    remedy = (
+        "The coordinators of these groups see why in /inbox, and can post them again." if dead_letters else ""
+    )
+    yield CheckResult("messages", f"{queued} wait, {dead_letters} could not be posted", remedy)
 
 
 def _lacking(database: Database) -> list[str]:
-    """Missing tables and columns."""
-    import storage.db.registry  # noqa: F401 - every table, whichever feature is loaded
+    """List the missing tables, and the missing columns as "table.column"."""
+    import storage.db.registry  # noqa: F401 - registers the tables of all features
 
     with as_trouble(), database.engine.connect() as connection:
-        looked = sa.inspect(connection)
-        there = {
-            name: {column["name"] for column in looked.get_columns(name)} for name in looked.get_table_names()
+        inspector = sa.inspect(connection)
+        existing = {
+            name: {column["name"] for column in inspector.get_columns(name)}
+            for name in inspector.get_table_names()
         }
-    lacking = (
-        f"{name}.{column.name}" if name in there else name
+    missing = (
+        f"{name}.{column.name}" if name in existing else name
         for name, table in metadata.tables.items()
         for column in table.columns
-        if column.name not in there.get(name, ())
+        if column.name not in existing.get(name, ())
     )
-    return list(dict.fromkeys(lacking))
+    return list(dict.fromkeys(missing))
 
 
 def _records(connection: sa.Connection) -> Iterator[CheckResult]:
-    """Checks each group's record. All entries are read in one query: there may be thousands of groups."""
+    """Verify each group's audit log. All entries are read in one query, because there may be thousands of groups."""
     entries = connection.execution_options(yield_per=READ_AT_ONCE).execute(
         sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.seq, GROUP.c.hash, ENTRY.c.body, ENTRY.c.hash)
         .outerjoin(ENTRY, ENTRY.c.group_id == GROUP.c.id)
         .order_by(GROUP.c.id, ENTRY.c.seq)
     )
-    whole = count = 0
-    for (_, name, seq, head), own in groupby(entries, key=lambda row: tuple(row[:4])):
-        result = audit_chain.verify((body, digest) for *_, body, digest in own if body is not None)
+    valid_groups = entry_count = 0
+    for (_, name, seq, head), rows in groupby(entries, key=lambda row: tuple(row[:4])):
+        result = audit_chain.verify((body, digest) for *_, body, digest in rows if body is not None)
         if isinstance(result, audit_chain.ValidChain) and (result.count, result.head) == (
             seq,
             head or audit_chain.GENESIS_HASH,
         ):
-            whole, count = whole + 1, count + seq
+            valid_groups, entry_count = valid_groups + 1, entry_count + seq
             continue
         broken = result.seq if isinstance(result, audit_chain.BrokenChain) else min(result.count, seq) + 1
         yield CheckResult(
@@ -243,5 +245,5 @@ def _records(connection: sa.Connection) -> Iterator[CheckResult]:
             f"entry {broken} is missing or was changed",
             "Keep a copy of the database, compare it with the last backup, and tell the group.",
         )
-    groups = f"{whole:,} {'group' if whole == 1 else 'groups'}"
-    yield CheckResult("records", f"{count:,} entries of {groups}, complete and unchanged")
+    groups = f"{valid_groups:,} {'group' if valid_groups == 1 else 'groups'}"
+    yield CheckResult("records", f"{entry_count:,} entries of {groups}, complete and unchanged")

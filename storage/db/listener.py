@@ -1,6 +1,6 @@
-"""Hearing at once, on PostgreSQL, what other instances of the bot promised.
+"""PostgreSQL notifications that another instance has queued a job or a message.
 
-Without it their promises would still be kept, by the next sweep; nothing depends on a notification.
+They only save time: the scheduler's next periodic sweep would find the same work.
 """
 
 from __future__ import annotations
@@ -21,13 +21,15 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 _LONGEST_PAUSE = 30.0
-"""Seconds between tries to reach a server that is gone: as often as the sweep."""
+"""The longest delay between attempts to reconnect, which equals the interval of the sweep."""
 
 
 class Listener:
-    """Calls `hear` in the loop after each commit of an instance that promised something, with the
-    number of its backend; with None when something may have been missed. It sleeps in between: a
-    thread that waits on two sockets, the server's and the one on which it is told to end."""
+    """A thread that waits for notifications and calls `callback` in the event loop.
+
+    The argument is the process id of the sender's backend, or None if notifications may have been missed.
+    The thread blocks on two sockets: the server's, and one on which it is told to stop.
+    """
 
     def __init__(
         self, database: Database, loop: asyncio.AbstractEventLoop, hear: Callable[[int | None], None]
@@ -40,6 +42,7 @@ class Listener:
         self._thread.start()
 
     def close(self) -> None:
+        """Stop the thread and wait for it to end."""
         self._end.send(b".")
         self._thread.join()
         self._end.close()
@@ -48,29 +51,29 @@ class Listener:
     def _serve(self) -> None:
         import psycopg
 
-        pause = 1.0
-        first = True
+        delay = 1.0
+        is_first = True
         while True:
             try:
                 connection = self._database.connect(writes=False)
                 try:
                     connection.autocommit = True
                     connection.execute("LISTEN convenor")
-                    if not first:
+                    if not is_first:
                         self._tell(None)
-                    first, pause = False, 1.0
+                    is_first, delay = False, 1.0
                     self._attend(connection)
                     return
                 finally:
                     connection.close()
-            except (StorageError, psycopg.Error, OSError) as fault:
-                log.warning("not listening: %s", fault, extra={"action": "listener_lost"})
-            if select.select([self._ending], [], [], pause)[0]:
+            except (StorageError, psycopg.Error, OSError) as error:
+                log.warning("not listening: %s", error, extra={"action": "listener_lost"})
+            if select.select([self._ending], [], [], delay)[0]:
                 return
-            pause = min(2 * pause, _LONGEST_PAUSE)
+            delay = min(2 * delay, _LONGEST_PAUSE)
 
     def _attend(self, connection: Any) -> None:
-        """Returns when it is told to end; raises when the connection breaks."""
+        """Forward notifications until the thread is told to stop. A broken connection raises an error."""
         while True:
             ready, _, _ = select.select([connection, self._ending], [], [])
             if self._ending in ready:
@@ -81,5 +84,5 @@ class Listener:
     def _tell(self, by: int | None) -> None:
         try:
             self._loop.call_soon_threadsafe(self._hear, by)
-        except RuntimeError:  # The loop is closed: nobody listens any more.
+        except RuntimeError:  # The event loop is closed.
             log.debug("nobody listens", extra={"action": "listener_alone"})

@@ -1,6 +1,6 @@
-"""Brings a database to this version, in one transaction, after a backup.
+"""Migration of a database to the current version, in one transaction and after a backup.
 
-Only this module loads Alembic. The only way back is the backup.
+Only this module loads Alembic. There are no downgrades: restore the backup instead.
 """
 
 from __future__ import annotations
@@ -20,15 +20,17 @@ if TYPE_CHECKING:
     from alembic.config import Config
 
 FIRST = "0028"
-"""The oldest version that we can migrate."""
+"""The oldest schema version that can be migrated."""
 _ANEW = "_alembic_tmp_"
-"""How the name of a table begins that Alembic makes anew."""
+"""The prefix of a table that Alembic is rebuilding."""
 
 
 @frozen
 class Migrated:
-    """The versions before and after, and the copy from before. `before` is None for an empty database,
-    `backup` if nothing changed or on PostgreSQL."""
+    """The versions before and after a migration, and its backup.
+
+    `before` is None for an empty database. `backup` is None if nothing changed, and on PostgreSQL.
+    """
 
     before: str | None
     now: str
@@ -36,8 +38,11 @@ class Migrated:
 
 
 def migrate(database: Database, at: datetime) -> Migrated:
-    """Brings the database to this version. Needs its lock (`Database.take`). `at`: now. Raises StorageError, and then
-    nothing changed."""
+    """Back up a database and migrate it to the current version. The caller must hold its file lock.
+
+    Raises:
+        StorageError: The database is too old or too new, or the migration failed. Nothing has changed.
+    """
     before, head = database.version(), head_version()
     if before is not None and before > head:
         raise newer(before)
@@ -57,13 +62,15 @@ def migrate(database: Database, at: datetime) -> Migrated:
 
 
 def back_up(database: Database, at: datetime) -> Path | None:
-    """Copies an SQLite database to a file beside it."""
+    """Copy an SQLite database to a file beside it, and return the path. Return None for PostgreSQL."""
     path = database.path
     if path is None:
         return None
-    to = _unused(path.with_name(f"{path.stem}-{database.version()}-{at:%Y%m%d-%H%M%S}.backup{path.suffix}"))
-    copy(database, to, at, secrets=True)
-    return to
+    destination = _unused(
+        path.with_name(f"{path.stem}-{database.version()}-{at:%Y%m%d-%H%M%S}.backup{path.suffix}")
+    )
+    copy(database, destination, at, secrets=True)
+    return destination
 
 
 def _unused(path: Path) -> Path:
@@ -75,16 +82,21 @@ def _unused(path: Path) -> Path:
 
 
 def upgrade(database: Database, to: str = "head", at: datetime | None = None) -> None:
-    """Runs the migrations up to a version, in one transaction. They find `at`, now, in the attributes of their
-    configuration. Raises StorageError."""
+    """Run the migrations up to a revision in one transaction.
+
+    Migrations can read `now` from the attribute "at" of their configuration.
+
+    Raises:
+        StorageError: The migration failed, or would leave dangling foreign keys.
+    """
     from alembic import command
 
     with database.schema_change() as connection:
         config = configured(connection)
         config.attributes["at"] = at
         command.upgrade(config, to)
-        if database.sqlite and (torn := connection.execute(sa.text("PRAGMA foreign_key_check")).all()):
-            tables = ", ".join(sorted({row[0] for row in torn}))
+        if database.sqlite and (dangling := connection.execute(sa.text("PRAGMA foreign_key_check")).all()):
+            tables = ", ".join(sorted({row[0] for row in dangling}))
             raise StorageError(
                 StorageErrorKind.DAMAGED,
                 f"Rows in {tables} would refer to nothing after the migration, so nothing was changed."
@@ -94,15 +106,14 @@ def upgrade(database: Database, to: str = "head", at: datetime | None = None) ->
 
 @sa.event.listens_for(sa.Table, "before_create")
 def _keep_counting(table: sa.Table, connection: sa.Connection, **_options: object) -> None:
-    """SQLite cannot change a column, so Alembic fills a new table and gives it the old name. Without this it would give
-    ids of deleted rows again."""
+    """Keep AUTOINCREMENT and its counter when Alembic rebuilds an SQLite table, so that ids are never reused."""
     old = table.name.removeprefix(_ANEW)
     if old == table.name or connection.dialect.name != "sqlite":
         return
-    made = connection.execute(
+    definition = connection.execute(
         sa.text("SELECT sql FROM sqlite_master WHERE name = :old"), {"old": old}
     ).scalar()
-    if "AUTOINCREMENT" in str(made):
+    if "AUTOINCREMENT" in str(definition):
         table.dialect_options["sqlite"]["autoincrement"] = True
         names = {"old": old, "new": table.name}
         connection.execute(
@@ -112,7 +123,7 @@ def _keep_counting(table: sa.Table, connection: sa.Connection, **_options: objec
 
 
 def configured(connection: sa.Connection) -> Config:
-    """Alembic's settings."""
+    """Build Alembic's configuration for running on an open connection."""
     from alembic.config import Config
 
     config = Config()

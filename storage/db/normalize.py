@@ -1,4 +1,4 @@
-"""Names as they are compared: without case, accents, surplus blanks, and marks that nobody sees."""
+"""Normalization of names for comparison, ignoring case, accents, extra spaces and invisible characters."""
 
 from __future__ import annotations
 
@@ -32,22 +32,28 @@ _OWN: Final = str.maketrans(
         "þ": "th",
     }
 )
-"""Small letters that Unicode does not take apart, as people write them whose keyboard lacks them. What is
-stored is folded, too. A change here needs a migration."""
+"""Lower-case letters that Unicode does not decompose, as typed on keyboards that lack them. Normalized names
+are stored, so a change here needs a migration.
+"""
 
 
 def normalize_name(name: str) -> str:
-    if name.isascii():  # As nearly always.
+    """Return a name in lower case, without accents, invisible characters or extra spaces."""
+    if name.isascii():  # The common case.
         return " ".join(name.casefold().split())
-    plain = unicodedata.normalize("NFKD", name.casefold())
-    seen = (c for c in plain if not unicodedata.combining(c) and unicodedata.category(c) != "Cf")
-    return " ".join("".join(seen).translate(_OWN).split())
+    decomposed = unicodedata.normalize("NFKD", name.casefold())
+    visible = (
+        character
+        for character in decomposed
+        if not unicodedata.combining(character) and unicodedata.category(character) != "Cf"
+    )
+    return " ".join("".join(visible).translate(_OWN).split())
 
 
 def has_words(text: str, words: str) -> bool:
-    """Whether each of these words stands in the text, in any order. `words` are folded."""
-    sought = normalize_name(text)
-    return all(word in sought for word in words.split())
+    """Return whether a text contains each of the words, in any order. `words` must be normalized."""
+    normalized = normalize_name(text)
+    return all(word in normalized for word in words.split())
 
 
 _DIGITS_AS_LETTERS: Final = str.maketrans("01|", "oll")
@@ -55,24 +61,22 @@ _BRACKETS: Final = re.compile(r"[(\[{<].*?[)\]}>]|[(\[{<].*")
 
 
 def in_brackets(name: str) -> list[str]:
-    """What stands in brackets in a name."""
+    """List the parts of a name that are in brackets, including the brackets."""
     return re.findall(_BRACKETS, unicodedata.normalize("NFKC", name))
 
 
 def confusable_skeleton(name: str) -> str:
     """Return a key that is equal for names that a reader could confuse.
 
-    The key ignores case, accents, punctuation, spaces and anything in brackets, so "Ana (coordinator)" matches "ana".
-    It is stored in `seat.likeness`: a change here needs a migration.
+    The key ignores case, accents, punctuation, spaces and anything in brackets, so "Ana (coordinator)"
+    matches "ana". It is stored in `MembershipRow.name_skeleton`, so a change here needs a migration.
     """
     letters = unicodedata.normalize("NFD", name)
-    seen = "".join(letter if letter.isascii() else _replace_confusable(letter) for letter in letters)
-    seen = re.sub(
-        r"(?<=[a-z])I|(?<=[A-Z])I(?=[a-z])", "l", _BRACKETS.sub("", seen)
-    )  # `AIi` looks like `Ali`.
-    return "".join(filter(str.isalnum, normalize_name(seen).translate(_DIGITS_AS_LETTERS))) or normalize_name(
-        name
-    )
+    latin = "".join(letter if letter.isascii() else _replace_confusable(letter) for letter in letters)
+    # A capital I inside a word looks like an l: `AIi` and `Ali`.
+    latin = re.sub(r"(?<=[a-z])I|(?<=[A-Z])I(?=[a-z])", "l", _BRACKETS.sub("", latin))
+    skeleton = "".join(filter(str.isalnum, normalize_name(latin).translate(_DIGITS_AS_LETTERS)))
+    return skeleton or normalize_name(name)
 
 
 @lru_cache(maxsize=4096)
@@ -97,6 +101,6 @@ def _replace_confusable(character: str) -> str:
 def filter_matches(
     things: Iterable[V], typed: str, suits: Callable[[V], bool], text: Callable[[V], str]
 ) -> list[V]:
-    """The things that suit, with `typed` somewhere in their `text`."""
-    wanted = normalize_name(typed)
-    return [each for each in things if wanted in normalize_name(text(each)) and suits(each)]
+    """List the items that satisfy `predicate` and whose text contains `query`, ignoring case and accents."""
+    normalized = normalize_name(typed)
+    return [item for item in things if normalized in normalize_name(text(item)) and suits(item)]

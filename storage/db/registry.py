@@ -1,4 +1,4 @@
-"""All tables. What makes or changes the schema loads this first."""
+"""The metadata of all tables. Import it before creating or changing the schema."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ for _module in walk_packages(storage.__path__, "storage."):
 
 
 def share_conditions() -> None:
-    """Gives PostgreSQL the conditions of our indexes, too. If each index named it, its part of SQLAlchemy would be
-    loaded at every start."""
+    """Copy the conditions of partial indexes from SQLite to PostgreSQL.
+
+    If each index declared `postgresql_where`, SQLAlchemy's PostgreSQL dialect would be imported at every start.
+    """
     for table in metadata.tables.values():
         for index in table.indexes:
             if (condition := index.dialect_options["sqlite"]["where"]) is not None:

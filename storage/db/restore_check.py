@@ -1,7 +1,7 @@
-"""Tells an old copy of a database from the database that people used last: on a copy old votes would decide.
+"""Detection of a restored backup, on which outdated votes would otherwise decide.
 
-Two things tell it. Each copy that we make is marked. And beside a database lies a file with the newest entry that
-somebody got an answer for: a database without this entry is older than what people know.
+There are two signs. Each backup that Convenor makes is marked. A checkpoint file beside the database also
+names the newest audit entry for which a reply was sent, so a database without that entry is out of date.
 """
 
 from __future__ import annotations
@@ -22,53 +22,61 @@ if TYPE_CHECKING:
     from storage.db.database import Database
 
 NEWEST = ".newest"
-"""How the name of that file ends. Its one line is `ENTRY GROUP SEQ HASH MOMENT`. While a copy is restored, it is
-`COPY MOMENT`."""
+"""The suffix of the checkpoint file. Its one line is `entry GROUP SEQ HASH TIME`, or `copy TIME` during a restore."""
 NOTED, COPY = "entry", "copy"
 LENGTH = 160
-"""Characters of the line: it is written over again and again."""
+"""The line is padded to this length, because it is overwritten in place."""
 _UNIT = timedelta(minutes=1)
-"""Of the mark: the user version in the header of an SQLite file, which has 31 bits."""
+"""The mark is the user version in the header of an SQLite file, which has 31 bits."""
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 def mark(copy: sqlite3.Connection, at: datetime) -> None:
-    """Marks a copy with the moment when it was made. A copy of a copy keeps the mark of the first."""
+    """Mark a backup with the time at which it was made. A backup of a backup keeps the first mark."""
     if not copy.execute("PRAGMA user_version").fetchone()[0]:
         copy.execute(f"PRAGMA user_version = {(at - _EPOCH) // _UNIT}")
 
 
 def lost_since(database: Database) -> datetime | None:
-    """Since when things are lost that people know of. None: this is the database that they used last, as far as we can
-    see. Raises StorageError."""
+    """Return the time after which data is missing, or None if the database appears to be up to date.
+
+    Raises:
+        StorageError: The database cannot be read.
+    """
     line = line_beside(database)
     if line[:1] == [COPY]:
         return datetime.fromisoformat(line[1])
-    if marked := _marked(database):
-        return marked
+    if marked_at := _marked(database):
+        return marked_at
     if line[:1] != [NOTED]:
         return None
-    _, group_id, seq, head, at = line
-    of_group = ENTRY.c.group_id == int(group_id)
-    entry = sa.select(ENTRY.c.hash).where(of_group, ENTRY.c.seq == int(seq))
+    _, group_id, seq, head, created_at = line
+    in_group = ENTRY.c.group_id == int(group_id)
+    entry = sa.select(ENTRY.c.hash).where(in_group, ENTRY.c.seq == int(seq))
     # Another instance may have restored it since.
-    restored = sa.select(ENTRY.c.at).where(of_group, ENTRY.c.kind == RESTORED).order_by(ENTRY.c.seq.desc())
+    restored = sa.select(ENTRY.c.at).where(in_group, ENTRY.c.kind == RESTORED).order_by(ENTRY.c.seq.desc())
     with as_trouble(), database.engine.connect() as connection:
-        last = connection.scalar(restored.limit(1))
-        if connection.scalar(entry) == head or (last is not None and last > datetime.fromisoformat(at)):
+        restored_at = connection.scalar(restored.limit(1))
+        if connection.scalar(entry) == head or (
+            restored_at is not None and restored_at > datetime.fromisoformat(created_at)
+        ):
             return None
-    return last_moment(database)  # None: it was begun anew.
+    return last_moment(database)  # None if the database was started afresh.
 
 
 def last_moment(database: Database) -> datetime | None:
-    """When the newest entry was written. None: there are no groups."""
+    """Return the time of the newest audit entry of any group, or None if there are no groups."""
     with as_trouble(), database.engine.connect() as connection:
-        moments = connection.execute(sa.select(GROUP.c.last_at)).scalars()
-        return max(moments, default=None)
+        times = connection.execute(sa.select(GROUP.c.last_at)).scalars()
+        return max(times, default=None)
 
 
 def refuse(database: Database) -> None:
-    """Raises StorageError for a copy."""
+    """Check that the database is not a backup that has yet to be restored.
+
+    Raises:
+        StorageError: It is one.
+    """
     since = lost_since(database)
     if since is not None:
         raise StorageError(
@@ -77,13 +85,13 @@ def refuse(database: Database) -> None:
 
 
 def named(at: datetime) -> str:
-    """For operators: `Tue 1 Dec 2026, 14:00 UTC`."""
+    """Format a time for operators: `Tue 1 Dec 2026, 14:00 UTC`."""
     at = at.astimezone(UTC)
     return f"{at:%a} {at.day} {at:%b %Y, %H:%M} UTC"
 
 
 def line_beside(database: Database) -> list[str]:
-    """The words in the file beside the database, if there are any."""
+    """Return the words of the checkpoint file, or an empty list if it is missing or unreadable."""
     try:
         return database.beside(NEWEST).read_text(encoding="ascii").split()
     except (OSError, ValueError):
@@ -102,14 +110,14 @@ def _marked(database: Database) -> datetime | None:
 
 
 def begin(database: Database, since: datetime) -> None:
-    """From here on it is a copy, until `settle`: also if we die meanwhile."""
+    """Mark the database as a backup until `finish_restore`, even if the process dies meanwhile."""
     file = database.beside(NEWEST)
     file.touch(PRIVATE)
     file.write_text(f"{COPY} {since.isoformat()}".ljust(LENGTH), encoding="ascii")
 
 
 def settle(database: Database) -> None:
-    """It is no copy any more."""
+    """Remove the backup mark and the checkpoint file."""
     if database.path is not None:
         with as_trouble(), closing(database.connect(writes=True)) as connection:
             connection.execute("PRAGMA user_version = 0")

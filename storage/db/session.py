@@ -1,6 +1,6 @@
-"""The session of one transaction: SQLModel's, and what a group commit needs beside it.
+"""SQLModel's session, extended for group commits.
 
-Several commands may share a transaction. The store begins and commits it; no other code does.
+Several commands may share a transaction. Only the store begins and commits it.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ Row = TypeVar("Row", bound=sqlmodel.SQLModel)
 
 
 class Session(sqlmodel.Session):
-    """Rows stay readable after the commit. Changing them then saves nothing."""
+    """The session of one transaction. Rows stay readable after the commit, but changing them then saves nothing."""
 
     def __init__(
         self, connection: sa.Connection, *, writes: bool, capabilities: CapabilityRegistry | None = None
@@ -35,34 +35,37 @@ class Session(sqlmodel.Session):
         """What each platform has declared that it can do."""
         self.postgresql = connection.dialect.name == "postgresql"
         self.shared: dict[object, Any] = {}
-        """What features keep between the commands of one batch: the head of each group's chain."""
+        """State that is kept between the commands of one batch, such as the head of each audit log."""
         self.heads_read: dict[int, tuple[int, str, datetime]] = {}
-        """By group, the end of its record as it was read under the group's lock."""
+        """By group id, the number, hash and time of the last audit entry, as read under the group's lock."""
         self.promised = False
-        """A timer or a message was queued, so the scheduler must be woken."""
+        """Whether a job or a message was queued."""
         self.posts: list[QueuedMessage] = []
-        """All new messages."""
+        """The new messages of this transaction."""
         self.after_commit: list[Callable[[], None]] = []
         """Called once the transaction has committed, for example to log what it did."""
         self.changes_secrets = False
-        """A secret poll begins or is over: what is deleted must not stay in the files of the database either."""
+        """Whether a secret poll opened or ended. Deleted secrets must then be removed from the database files too."""
         self._wrote = False
         self._deferred: dict[sa.Insert, list[Mapping[str, Any]]] = defaultdict(list)
         self._at_end: dict[object, Callable[[], None]] = {}
 
     @property
     def wrote(self) -> bool:
-        """Whether the present command has written, or changed a row that is not flushed yet."""
+        """Whether the current command has written, or changed a row that is not flushed yet."""
         return self._wrote or bool(self.new or self.dirty or self.deleted)
 
     def next_command(self) -> None:
-        """Forget the rows of the command before, which may have returned them. Flush first."""
+        """Detach the rows of the previous command, which may have returned them. Flush first."""
         self._wrote = False
         if self.identity_map:
             self.expunge_all()
 
     def get_bind(self, mapper: Any = None, *, clause: Any = None, **_: Any) -> sa.Connection:
-        """Note a write. SQLAlchemy asks this before each statement, and with no statement before a flush."""
+        """Return the connection, and record whether the statement writes.
+
+        SQLAlchemy calls this before each statement, and without a statement before a flush.
+        """
         if mapper is not None if clause is None else clause.is_dml:
             self._wrote = True
         return self._connection
@@ -77,7 +80,8 @@ class Session(sqlmodel.Session):
         def exec(
             self, statement: sa.Executable, *, params: Params = None
         ) -> sa.CursorResult[*tuple[Any, ...]]: ...
-        def exec(self, statement: Any, *, params: Params = None) -> Any: ...
+        def exec(self, statement: Any, *, params: Params = None) -> Any:
+            """Execute a statement."""
 
     def save(self, row: Row) -> Row:
         """Add a row and flush, so that it has its id."""
@@ -99,7 +103,7 @@ class Session(sqlmodel.Session):
         self._at_end[key] = write
 
     def write_deferred(self) -> None:
-        """Write what `defer` and `at_end` have put off. The store calls it before each commit."""
+        """Write what `defer` and `defer_call` have put off. The store calls it before each commit."""
         while self._at_end:
             self._at_end.pop(next(iter(self._at_end)))()
         for statement, rows in self._deferred.items():

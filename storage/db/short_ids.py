@@ -11,7 +11,7 @@ HUNDRED, ROOM = 100, 50
 class NumberRow(Model, table=True):
     """The last number given to an entity of one kind in one group."""
 
-    __tablename__ = "number"
+    __tablename__ = "short_id_counter"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     kind: StoredText = Field(primary_key=True)
@@ -30,7 +30,7 @@ def _get_counter(session: Session, group_id: int, kind: str) -> NumberRow:
 
 
 def skip(session: Session, group_id: int, kind: str) -> None:
-    """Advance a counter to the next hundred, skipping at least `ROOM` numbers.
+    """Advance a counter to the next hundred, skipping at least `MIN_SKIP` numbers.
 
     After a restore, numbers may be in use that the backup does not know.
     """

@@ -1,8 +1,8 @@
-"""Transactions: one writer thread that commits in groups, and readers that cannot write.
+"""Transactions: one writer thread with group commit, and a pool of read-only connections.
 
-Only this module begins, commits and rolls back. Those who wait are taken together: one BEGIN, each command in turn,
-one COMMIT, and then the answers. If a command raises after it wrote, the batch is rolled back and repeated one by one.
-So commands decide first, and write last.
+Only this module begins, commits and rolls back. Queued commands run as one batch: one BEGIN, each command
+in turn, one COMMIT, and then the replies. If a command raises after it has written, the batch is rolled
+back and repeated one command at a time. Commands should therefore validate first and write last.
 """
 
 from __future__ import annotations
@@ -34,13 +34,13 @@ R = TypeVar("R")
 log = logging.getLogger(__name__)
 
 READERS = 2
-"""Threads for short reads. More of them would only take Python's lock from each other, at each statement."""
+"""The number of threads for short reads. More would only contend for the global interpreter lock."""
 BATCH = 64
-"""Commands that share one transaction, at most."""
+"""The largest number of commands that share a transaction."""
 CLEAN_AGAIN = 5.0
-"""Seconds after which deleted secrets are looked for again in the files, where somebody was in the way."""
+"""The delay before deleted secrets are scrubbed from the files again, if a reader prevented it."""
 REPLAYS = 5
-"""Times that PostgreSQL may ask us to try a transaction again (40001, 40P01)."""
+"""How often a transaction is tried if PostgreSQL reports a serialisation failure or a deadlock."""
 
 
 @dataclass(slots=True)
@@ -53,7 +53,7 @@ class _Work:
 
 
 _Queue = SimpleQueue[_Work | None]
-"""None is the end. It stays there, because several threads may serve a queue."""
+"""None tells a thread to stop. It is put back, because several threads may serve a queue."""
 
 
 @dataclass(slots=True)
@@ -64,8 +64,11 @@ class _Outcome:
 
 
 class _Replay(Exception):
-    """The batch has to be tried again, one command at a time. `doubtful`: the connection broke during the commit, so
-    nobody knows whether it was done. If it was, the next try finds the answer that was stored with it."""
+    """The batch must be repeated, one command at a time.
+
+    `commit_unknown` means that the connection broke during the commit. If that commit succeeded, the next
+    attempt finds the stored reply.
+    """
 
     def __init__(self, fault: BaseException, *, doubtful: bool = False) -> None:
         super().__init__(fault)
@@ -74,7 +77,7 @@ class _Replay(Exception):
 
 
 class _CannotBegin(Exception):
-    """No transaction can begin, so all who wait are told at once."""
+    """No transaction can begin, so all queued work fails at once."""
 
     def __init__(self, fault: BaseException) -> None:
         super().__init__(fault)
@@ -82,13 +85,13 @@ class _CannotBegin(Exception):
 
 
 class Store:
-    """The transactions of one database. `write` and `read` raise StorageTrouble when it cannot be used."""
+    """The runner of one database's transactions. `write` and `read` raise `StorageError` if it cannot be used."""
 
     def __init__(self, database: Database, capabilities: CapabilityRegistry | None = None) -> None:
         self.database = database
         self.capabilities = capabilities or CapabilityRegistry()
         self.on_promise: Callable[[], None] = lambda: None
-        """Called after each commit with a new timer or message, in the loop of the one who wrote."""
+        """Called in the writer's event loop after each commit that queued a job or a message."""
         self._writes, self._reads, self._long_reads = _Queue(), _Queue(), _Queue()
         self._closed = False
         self._listener: Listener | None = None
@@ -99,20 +102,29 @@ class Store:
 
     def _start(self) -> list[threading.Thread]:
         reads = (*[self._reads] * READERS, self._long_reads)
-        served = [(self._writes, self._connection)]
-        served += [(queue, Connection(self.database, self.capabilities, writes=False)) for queue in reads]
-        threads = [threading.Thread(target=self._serve, args=each, daemon=True) for each in served]
+        assignments = [(self._writes, self._connection)]
+        assignments += [
+            (queue, Connection(self.database, self.capabilities, writes=False)) for queue in reads
+        ]
+        threads = [
+            threading.Thread(target=self._serve, args=arguments, daemon=True) for arguments in assignments
+        ]
         for thread in threads:
             thread.start()
         return threads
 
     async def write(self, work: Callable[[UnitOfWork], R], *, lane: str = "", long: bool = False) -> R:
-        """Runs `work` in a transaction and returns after its commit. It may run more than once."""
+        """Run `work` in a transaction, and return its result after the commit. It may run more than once.
+
+        On PostgreSQL, only work with the same `lane` shares a transaction. Work that is `long` never does.
+        """
         return await self._ask(self._writes, work, lane, long)
 
     async def read(self, work: Callable[[UnitOfWork], R], *, long: bool = False) -> R:
-        """Runs `work` on one consistent state of the database, on a connection that cannot write. What is `long` runs
-        one after the other: nobody else has to wait for it."""
+        """Run `work` on a read-only snapshot of the database, and return its result.
+
+        Work that is `long` has a thread of its own, so that it does not delay short reads.
+        """
         return await self._ask(self._long_reads if long else self._reads, work, long=long)
 
     def _ask(
@@ -125,28 +137,30 @@ class Store:
         if self._closed:
             raise StorageError(StorageErrorKind.UNREACHABLE, "Convenor is stopping. Start it again first.")
         loop = asyncio.get_running_loop()
-        answer: asyncio.Future[R] = loop.create_future()
-        queue.put(_Work(work, loop, answer, lane, long))
-        return answer
+        future: asyncio.Future[R] = loop.create_future()
+        queue.put(_Work(work, loop, future, lane, long))
+        return future
 
     def reconnected(self) -> bool:
-        """Whether the connection was opened since this was last asked: the server may have lost secrets."""
+        """Return whether the writer has connected since the last call. The server may then have lost secrets."""
         is_new, self._connection.is_new = self._connection.is_new, False
         return is_new
 
     def listen(self) -> None:
-        """From now on `on_promise` is called, in the present loop, for what other instances promise too.
-        On SQLite there are no others."""
+        """Start calling `on_new_work`, in the current event loop, for work that other instances queue.
+
+        This does nothing on SQLite, which has only one instance.
+        """
         if not self.database.sqlite and self._listener is None:
             self._listener = Listener(self.database, asyncio.get_running_loop(), self._on_notice)
 
     def _on_notice(self, by: int | None) -> None:
-        """Another instance promised something; `by` is its backend, None when some may have been missed."""
+        """Handle a notification from a backend, or None if some may have been missed."""
         if by is None or by != self._connection.backend:
             self.on_promise()
 
     def close(self) -> None:
-        """Finishes what was accepted, then lets go of the database. Closing twice is closing once."""
+        """Finish the accepted work, then close all connections. Further calls do nothing."""
         if self._closed:
             return
         self._closed = True
@@ -158,11 +172,11 @@ class Store:
             thread.join()
         self._newest.close()
 
-    # The threads, each with a connection of its own
+    # Worker threads, each with its own connection
 
     def _serve(self, queue: _Queue, connection: Connection) -> None:
-        while waiting := _next(queue, connection):
-            self._run(queue, connection, waiting)
+        while pending := _next(queue, connection):
+            self._run(queue, connection, pending)
         connection.close()
 
     def _run(self, queue: _Queue, connection: Connection, waiting: list[_Work]) -> None:
@@ -171,44 +185,44 @@ class Store:
             del waiting[: len(batch)]
             try:
                 self._settle(connection, batch)
-            except _CannotBegin as refused:
-                everybody = (*batch, *waiting, *_waiting(queue))
-                self._give([_Outcome(work, fault=_as_trouble(refused.fault)) for work in everybody])
+            except _CannotBegin as failure:
+                failed = (*batch, *waiting, *_waiting(queue))
+                self._give([_Outcome(work, fault=_as_trouble(failure.fault)) for work in failed])
                 break
         if connection.clean_at is not None:
             connection.clean()
 
     def _batch(self, waiting: Sequence[_Work]) -> Sequence[_Work]:
-        """The first of them, and those behind it who can share its transaction."""
+        """Return the first work, and the following work that can share its transaction."""
         first = waiting[0]
         if first.long:
             return [first]
 
-        def joins(work: _Work) -> bool:
+        def can_join(work: _Work) -> bool:
             return not work.long and (self.database.sqlite or work.lane == first.lane)
 
-        return list(takewhile(joins, waiting[:BATCH]))
+        return list(takewhile(can_join, waiting[:BATCH]))
 
     def _settle(self, connection: Connection, batch: Sequence[_Work]) -> None:
-        """Raises _CannotBegin."""
+        """Run a batch and deliver its outcomes, or raise `_BeginError`."""
         try:
-            outcomes, promised = self._attempt(connection, batch)
+            outcomes, wakes_scheduler = self._attempt(connection, batch)
         except _Replay as replay:
-            alone = [self._alone(connection, work, doubtful=replay.doubtful) for work in batch]
-            outcomes = [outcome for outcome, _ in alone]
-            promised = any(also for _, also in alone)
-        self._give(outcomes, promised)
+            results = [self._alone(connection, work, doubtful=replay.doubtful) for work in batch]
+            outcomes = [outcome for outcome, _ in results]
+            wakes_scheduler = any(wakes for _, wakes in results)
+        self._give(outcomes, wakes_scheduler)
 
     def _give(self, outcomes: Sequence[_Outcome], promised: bool = False) -> None:
-        """Gives the answers back to the loops that wait for them."""
+        """Pass outcomes to the event loops that are waiting for them."""
         by_loop: dict[asyncio.AbstractEventLoop, list[_Outcome]] = {}
         for outcome in outcomes:
             by_loop.setdefault(outcome.work.loop, []).append(outcome)
-        for loop, settled in by_loop.items():
+        for loop, own_outcomes in by_loop.items():
             try:
-                loop.call_soon_threadsafe(self._answer, settled, promised)
-            except RuntimeError:  # The loop is closed: nobody waits for these answers any more.
-                log.debug("answers dropped", extra={"action": "answers_dropped", "count": len(settled)})
+                loop.call_soon_threadsafe(self._answer, own_outcomes, promised)
+            except RuntimeError:  # The event loop is closed.
+                log.debug("answers dropped", extra={"action": "answers_dropped", "count": len(own_outcomes)})
 
     def _answer(self, outcomes: Sequence[_Outcome], promised: bool) -> None:
         for outcome in outcomes:
@@ -222,33 +236,37 @@ class Store:
             self.on_promise()
 
     def _alone(self, connection: Connection, work: _Work, *, doubtful: bool = False) -> tuple[_Outcome, bool]:
-        """One command in a transaction of its own, tried again where that may help. Returns as `_attempt`."""
-        fault: BaseException | None = None
+        """Run one command in its own transaction, with retries. Return its outcome and whether it queued work."""
+        error: BaseException | None = None
         for _ in range(REPLAYS):
             try:
-                (outcome,), promised = self._attempt(connection, [work])
+                (outcome,), wakes_scheduler = self._attempt(connection, [work])
             except _Replay as replay:
-                fault, doubtful = replay.fault, doubtful or replay.doubtful
-            except _CannotBegin as refused:
-                fault = refused.fault
+                error, doubtful = replay.fault, doubtful or replay.doubtful
+            except _CannotBegin as failure:
+                error = failure.fault
                 break
             else:
-                return outcome, promised
-        known = fault and _as_trouble(fault)
-        if doubtful and isinstance(known, UnavailableError):
-            known = CommitUnknownError(str(known))
-        return _Outcome(work, fault=known), False
+                return outcome, wakes_scheduler
+        reported = error and _as_trouble(error)
+        if doubtful and isinstance(reported, UnavailableError):
+            reported = CommitUnknownError(str(reported))
+        return _Outcome(work, fault=reported), False
 
     def _attempt(self, connection: Connection, batch: Sequence[_Work]) -> tuple[list[_Outcome], bool]:
-        """The outcomes after the commit, and whether there is a new timer or message. Raises _Replay and
-        _CannotBegin."""
+        """Run a batch in one transaction, and return its outcomes and whether it queued a job or a message.
+
+        Raises:
+            _ReplayError: It was rolled back and should be repeated.
+            _BeginError: The transaction could not begin.
+        """
         outcomes: list[_Outcome] = []
         wrote = committing = False
         try:
             tx = connection.begin()
-        except Exception as fault:
+        except Exception as error:
             connection.rollback()
-            raise _CannotBegin(fault) from fault
+            raise _CannotBegin(error) from error
         try:
             for work in batch:
                 tx.next_command()
@@ -256,11 +274,11 @@ class Store:
                     value = work.act(tx)
                     tx.flush()
                     outcomes.append(_Outcome(work, value))
-                except BaseException as fault:
-                    # A statement that failed spoils the whole transaction on PostgreSQL.
-                    if tx.wrote or of_driver(fault):
+                except BaseException as error:
+                    # On PostgreSQL, a failed statement aborts the whole transaction.
+                    if tx.wrote or of_driver(error):
                         raise
-                    outcomes.append(_Outcome(work, fault=_as_trouble(fault)))
+                    outcomes.append(_Outcome(work, fault=_as_trouble(error)))
                 wrote = wrote or tx.wrote
             tx.next_command()
             if not (wrote or tx.changes_secrets):
@@ -273,21 +291,21 @@ class Store:
             if tx.changes_secrets:
                 connection.change_secrets()
             self._newest.note(tx)
-        except BaseException as fault:
+        except BaseException as error:
             wrote = wrote or tx.wrote
             connection.rollback()
-            if len(batch) > 1 or try_again(fault):
-                raise _Replay(fault, doubtful=committing and of_driver(fault)) from fault
+            if len(batch) > 1 or try_again(error):
+                raise _Replay(error, doubtful=committing and of_driver(error)) from error
             if wrote and not tx.writes:
-                fault = RuntimeError("something that declared to read only has tried to write")
-            return [_Outcome(batch[0], fault=_as_trouble(fault))], False
+                error = RuntimeError("something that declared to read only has tried to write")
+            return [_Outcome(batch[0], fault=_as_trouble(error))], False
         for callback in tx.after_commit:
             callback()
         return outcomes, tx.promised
 
 
 class _Newest:
-    """Notes the newest entry beside the database, before anybody gets an answer (storage/db/restore_check.py)."""
+    """The file that names the newest audit entry before any reply is sent. See `storage.db.restore_check`."""
 
     def __init__(self, database: Database) -> None:
         self._database = database
@@ -301,10 +319,10 @@ class _Newest:
             if self._file is None:
                 file = self._database.beside(restore_check.NEWEST)
                 self._file = os.open(file, os.O_WRONLY | os.O_CREAT, PRIVATE)
-            group_id, seq, head, at = entry
-            line = f"{restore_check.NOTED} {group_id} {seq} {head} {at.isoformat()}"
+            group_id, seq, head, created_at = entry
+            line = f"{restore_check.NOTED} {group_id} {seq} {head} {created_at.isoformat()}"
             os.pwrite(self._file, line.ljust(restore_check.LENGTH).encode(), 0)
-        except OSError:  # What was noted before is as good, but for the very last entries.
+        except OSError:  # The previous checkpoint still detects any older backup.
             log.warning(
                 "the newest entry cannot be noted", exc_info=True, extra={"action": "newest_not_noted"}
             )
@@ -316,7 +334,7 @@ class _Newest:
 
 
 class Connection:
-    """A connection to the database that is opened when it is needed, and anew after it broke."""
+    """A database connection that is opened on demand, and again after it has broken."""
 
     def __init__(self, database: Database, capabilities: CapabilityRegistry, *, writes: bool) -> None:
         self._capabilities = capabilities
@@ -327,23 +345,25 @@ class Connection:
         self._session: UnitOfWork | None = None
         self._keeps_keys = True
         self.is_new = False
-        """It was opened since `Store.reconnected` was asked."""
+        """Whether it was opened since the last call of `Store.has_reconnected`."""
         self.clean_at: float | None = 0.0 if writes else None
-        """When to look for secrets that were deleted, and are still in the files: also at the start, since we may have
-        been killed. None: there are none."""
+        """The monotonic time at which to scrub deleted secrets from the files, or None if there are none. The
+        writer also does so at startup, because the previous process may have been killed.
+        """
 
     @property
     def backend(self) -> int | None:
-        """The number of the server's process for it, on PostgreSQL; None while it is not open."""
+        """The id of its server process on PostgreSQL, or None while it is closed."""
         driver = self._driver  # The writer's thread may be opening another one.
         return None if driver is None or driver.closed else driver.info.backend_pid
 
     @property
     def pause(self) -> float | None:
-        """Seconds until it wants to clean up. None: it need not."""
+        """The time until the next scrub is due, or None if none is needed."""
         return None if self.clean_at is None else max(self.clean_at - time.monotonic(), 0.0)
 
     def open(self) -> sa.Connection:
+        """Return the connection, connecting first if it is closed or broken."""
         if self._connection is not None and (
             self._connection.invalidated or (not self._database.sqlite and self._driver.closed)
         ):
@@ -357,12 +377,12 @@ class Connection:
         return self._connection
 
     def _keep_keys(self) -> bool:
-        """Returns whether there were other ones than before."""
+        """Synchronise the secrets of open polls with their backup file, and return whether the file changed."""
         self._driver.autocommit = True
         try:
             changed, self._keeps_keys = secret_keys.keep(self._database, self._driver), True
         except OSError:
-            if self._keeps_keys:  # Once is enough.
+            if self._keeps_keys:  # Log only the first failure.
                 log.warning(
                     "the keys of secret polls cannot be kept",
                     exc_info=True,
@@ -373,6 +393,7 @@ class Connection:
         return changed
 
     def begin(self) -> UnitOfWork:
+        """Begin a transaction and return its unit of work."""
         self._session = UnitOfWork(self.open(), writes=self._writes, capabilities=self._capabilities)
         self._session.connection()
         if self._database.sqlite:
@@ -380,7 +401,7 @@ class Connection:
         return self._session
 
     def commit(self, *, notify: bool) -> None:
-        """With `notify` other instances hear of it."""
+        """Commit the transaction. With `notify`, other PostgreSQL instances are told that it queued work."""
         if self._database.sqlite:
             self._driver.execute("COMMIT")  # Unlike `commit()`, it fails if SQLite has rolled back by itself.
         elif notify:
@@ -388,25 +409,30 @@ class Connection:
         self.end()
 
     def end(self) -> None:
-        """Ends a transaction, also one that changed nothing: after a rollback, psycopg forgets all statements that
-        PostgreSQL has prepared."""
+        """End the transaction with a commit, even if it changed nothing.
+
+        After a rollback, psycopg would discard all prepared statements.
+        """
         assert self._session is not None
         self._session.commit()
         self._session = None
 
     def change_secrets(self) -> None:
-        """Before anybody reads that a secret poll is over, nobody can read its votes any more."""
+        """Update the backup of poll secrets, and scrub deleted ones.
+
+        This happens before any reply says that a secret poll has ended.
+        """
         if self._database.sqlite or self._keep_keys():
             self.clean_at = 0.0
             self.clean()
 
     def clean(self) -> None:
-        """Takes deleted secrets out of the files, too. While somebody reads, that may have to wait."""
+        """Remove deleted secrets from the database files, if that is due. An active reader can postpone it."""
         if self.clean_at is None or time.monotonic() < self.clean_at:
             return
         self.clean_at = time.monotonic() + CLEAN_AGAIN
         try:
-            self.open()  # It is closed when this failed before.
+            self.open()  # A previous failure closed it.
             if self._database.sqlite:
                 self._driver.execute("PRAGMA busy_timeout=50")
                 busy, *_ = self._driver.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
@@ -414,7 +440,7 @@ class Connection:
                 if busy:
                     return
             else:
-                # What is deleted stays in the pages of a table until the table is written anew.
+                # Deleted rows stay in a table's pages until the table is rewritten.
                 self._driver.autocommit = True
                 self._driver.execute("SET lock_timeout = '1s'")
                 self._driver.execute("VACUUM FULL poll_secret")
@@ -428,6 +454,7 @@ class Connection:
             self.close()
 
     def rollback(self) -> None:
+        """Roll back the current transaction, if any. The connection is closed if that fails."""
         session, self._session = self._session, None
         if session is None:
             return
@@ -435,19 +462,21 @@ class Connection:
             session.close()
             session.get_bind().rollback()  # After a failed commit, closing leaves the connection unusable.
         except Exception:
-            # What was not committed is gone with the connection; the next transaction opens a new one.
+            # Closing discards the uncommitted changes. The next transaction reconnects.
             log.warning("connection given up", exc_info=True, extra={"action": "connection_given_up"})
             self.close()
 
     def close(self) -> None:
+        """Close the connection, if it is open."""
         connection, self._connection, self._driver = self._connection, None, None
         if connection is not None:
-            connection.invalidate()  # It closes the driver's connection, and asks nothing of one that is broken.
+            # This closes the driver's connection without using it, so it works if that is broken.
+            connection.invalidate()
             connection.close()
 
 
 def _next(queue: _Queue, connection: Connection) -> list[_Work]:
-    """Waits for work, and takes all that there is. Empty: the store is closed."""
+    """Block until there is work, and return all of it. An empty list means that the store is closed."""
     while True:
         try:
             first = queue.get(timeout=connection.pause)
@@ -461,17 +490,16 @@ def _next(queue: _Queue, connection: Connection) -> list[_Work]:
 
 
 def _waiting(queue: _Queue) -> list[_Work]:
-    """All who wait by now."""
-    waiting: list[_Work] = []
+    pending: list[_Work] = []
     try:
         while (work := queue.get_nowait()) is not None:
-            waiting.append(work)
+            pending.append(work)
         queue.put(None)
     except Empty:
         pass
-    return waiting
+    return pending
 
 
 def _as_trouble(fault: BaseException) -> BaseException:
-    """The fault as a StorageTrouble, if an operator can mend it."""
+    """Return the matching `StorageError` if an operator can fix the cause, and otherwise the error itself."""
     return trouble_of(fault) or fault

@@ -1,6 +1,6 @@
 """INSERT … ON CONFLICT, which SQLAlchemy spells separately for each database.
 
-session.exec(upsert(session, Ballot), params={"poll_id": 1, "seat_id": 2, "choice": "yes"})
+session.exec(upsert(session, Ballot), params={"poll_id": 1, "membership_id": 2, "choice": "yes"})
 """
 
 from functools import cache
@@ -42,7 +42,7 @@ def _insert_or_ignore(postgresql: bool, model: type[Model], on: tuple[str, ...],
 
 
 def _insert(postgresql: bool, model: type[Model]) -> sqlite.Insert:
-    # PostgreSQL's part takes long to load. Its insert has the same methods.
+    # The PostgreSQL dialect is slow to import. Its insert has the same methods.
     dialect = import_module("sqlalchemy.dialects.postgresql") if postgresql else sqlite
     insert: sqlite.Insert = dialect.insert(table(model))
     return insert.inline()

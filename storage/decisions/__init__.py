@@ -1,0 +1,1 @@
+"""Decisions, their appeals and their implementation status."""

@@ -36,7 +36,7 @@ class AppealStatus(StrEnum):
 
 
 class ContestBase(Model):
-    """The columns of a challenge (`step` 0), or of an appeal to the `body` at that stage of the charter's procedure."""
+    """The columns of a challenge (`level` 0), or of an appeal to the `body` that the charter names for its level."""
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
@@ -53,13 +53,13 @@ class ContestBase(Model):
     answered_by: int = personal_column(kept=True, default=0)
     answer_seq: int = 0
     settled: bool = False
-    """Whether the person who raised it accepted the answer, or went on to the next step."""
+    """Whether the person who raised it accepted the response, or appealed to the next level."""
 
 
 class ContestRow(ContestBase, table=True):
     """A challenge or an appeal."""
 
-    __tablename__ = "contest"
+    __tablename__ = "appeal_case"
 
 
 class AppealCase(ContestBase, ReadModel):
@@ -74,16 +74,16 @@ class AppealCase(ContestBase, ReadModel):
 class SupporterRow(Model, table=True):
     """A participant's support for another's appeal."""
 
-    __tablename__ = "supporter"
+    __tablename__ = "appeal_supporter"
 
-    contest_id: int = Field(foreign_key="contest.id", primary_key=True)
+    contest_id: int = Field(foreign_key="appeal_case.id", primary_key=True)
     participant: int = personal_column(Text("appeals that you support"), kept=True, primary_key=True)
 
 
 class MinorityRow(Model, table=True):
     """A participant's latest minority view on a decision."""
 
-    __tablename__ = "minority"
+    __tablename__ = "minority_view"
 
     decision_id: int = Field(foreign_key="decision.id", primary_key=True)
     participant: int = personal_column(Text("minority views"), kept=True, primary_key=True)
@@ -115,8 +115,8 @@ _OF_DECISION = (
         CONTEST,
         name_column(CONTEST.c.group_id, CONTEST.c.raised_by).label("name"),
         personal_text_column(CONTEST.c.group_id, CONTEST.c.reason_seq, "reason").label("reason"),
-        name_column(CONTEST.c.group_id, CONTEST.c.answered_by).label("answerer"),
-        personal_text_column(CONTEST.c.group_id, CONTEST.c.answer_seq, "answer").label("answer"),
+        name_column(CONTEST.c.group_id, CONTEST.c.answered_by).label("responder_name"),
+        personal_text_column(CONTEST.c.group_id, CONTEST.c.answer_seq, "answer").label("response"),
     )
     .where(CONTEST.c.decision_id == sa.bindparam("decision_id"))
     .order_by(CONTEST.c.id)
@@ -130,9 +130,9 @@ def list_for_decision(session: Session, decision_id: int) -> list[AppealCase]:
 
 
 def current(raised: Sequence[AppealCase]) -> list[AppealCase]:
-    """Filter for those against the present outcome. Setting an outcome aside ends all that were raised against it."""
-    ended = max((each.answer_seq for each in raised if each.state == AppealStatus.SET_ASIDE), default=0)
-    return [each for each in raised if each.reason_seq > ended]
+    """Return the cases against the current outcome. Setting an outcome aside ends all that were raised against it."""
+    ended = max((case.answer_seq for case in raised if case.state == AppealStatus.SET_ASIDE), default=0)
+    return [case for case in raised if case.reason_seq > ended]
 
 
 def supporters(session: Session, contest_id: int) -> list[Supporter]:
@@ -149,11 +149,11 @@ def supporters(session: Session, contest_id: int) -> list[Supporter]:
 
 def parts(session: Session, whole_id: int) -> list[int]:
     """List the poll ids of the items of a multipart poll that have a challenge or a minority view."""
-    said = sa.exists().where(CONTEST.c.decision_id == DECISION.c.id) | sa.exists().where(
+    is_disputed = sa.exists().where(CONTEST.c.decision_id == DECISION.c.id) | sa.exists().where(
         MINORITY.c.decision_id == DECISION.c.id
     )
     query = sa.select(POLL.c.id).join_from(POLL, DECISION, DECISION.c.poll_id == POLL.c.id)
-    statement = query.where(POLL.c.part_of == whole_id, said)
+    statement = query.where(POLL.c.part_of == whole_id, is_disputed)
     return list(session.scalars(statement))
 
 
@@ -177,7 +177,7 @@ def settle(session: Session, contest_id: int) -> None:
 
 
 def answer(session: Session, contest_id: int, state: AppealStatus, answered_by: int, answer_seq: int) -> None:
-    """Record the response or the ruling, whose text is in the audit entry `answer_seq`."""
+    """Record the response or the ruling, whose text is in the audit entry `response_seq`."""
     row = session.get_one(ContestRow, contest_id)
     row.state, row.answered_by, row.answer_seq = state, answered_by, answer_seq
 

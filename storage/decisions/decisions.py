@@ -40,9 +40,9 @@ class DecisionStatus(StrEnum):
     """The challenge was answered. The person who challenged can accept that, or appeal."""
     APPEALED = "appealed"
     SUPERSEDED = "superseded"
-    """Another took its place."""
+    """A later decision replaced it."""
     SET_ASIDE = "set-aside"
-    """On appeal: it does not count any more."""
+    """It was annulled on appeal."""
 
 
 class DecisionBase(Model):
@@ -64,7 +64,7 @@ class DecisionBase(Model):
     outcome: StoredText = ""
     """The designation, such as "rough consensus". In a multipart poll only the items have one."""
     won: StoredStrings = strings_column()
-    """The answers that won, if the poll had answers of its own."""
+    """The options that won, if the poll had options of its own."""
     adopted: bool = True
     """Whether the proposal was adopted. An outcome may also be declared that rejects it."""
     declared_by: int = personal_column(Text("outcomes that you declared"), kept=True, default=0)
@@ -79,16 +79,16 @@ class DecisionBase(Model):
     follow_up_at: datetime | None = datetime_column(default=None, nullable=True)
     """When facilitators were asked for its implementation status, or None if they are not being asked."""
     changed_seq: int
-    """The last entry of the record that changed it."""
+    """The last audit entry that changed it."""
     changed_at: datetime = datetime_column()
 
 
 class DecisionRow(DecisionBase, table=True):
-    """A decision. Use `to_change` to modify one."""
+    """A decision. Use `edit_decision` to modify one."""
 
     __tablename__ = "decision"
     __table_args__ = (
-        sa.UniqueConstraint("group_id", "number", "part"),
+        sa.UniqueConstraint("group_id", "number", "item_number"),
         sa.Index("ix_decision_group_state", "group_id", "state"),
         sa.Index("ix_decision_follow_up", "group_id", "follow_up_at"),
         sa.Index("ix_decision_review", "group_id", "review_at"),
@@ -104,10 +104,9 @@ class Decision(DecisionBase, ReadModel):
     """A decision with its texts and its poll. Names and texts are empty if they are absent or erased."""
 
     name: str
-    """Who declared it."""
     rationale: str
     replaced_by: int
-    """The number of the decision that took its place, else 0."""
+    """The number of the decision that replaced it, or 0."""
     poll_key: str
     poll_number: int
     question: TranslatedText
@@ -139,15 +138,15 @@ class Decision(DecisionBase, ReadModel):
 LATER = DECISION.alias("later")
 DECIDED = (
     *DECISION.c,
-    name_column(DECISION.c.group_id, DECISION.c.declared_by).label("name"),
+    name_column(DECISION.c.group_id, DECISION.c.declared_by).label("declarer_name"),
     personal_text_column(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
     sa.func.coalesce(LATER.c.number, 0).label("replaced_by"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
     QUESTION,
     TEXT,
-    POLL.c.opener.label("asked_by"),
-    POLL.c.opens_at.label("asked_at"),
+    POLL.c.opener.label("proposer"),
+    POLL.c.opens_at.label("poll_opened_at"),
 )
 """The columns of a `Decision`."""
 DECISIONS = (
@@ -168,8 +167,8 @@ def _find_decision(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Deci
 
 def find_by_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
     """Return the group's decision with this number and item, or None."""
-    is_it = DECISION.c.number == number, DECISION.c.part == part
-    query = DECISIONS.where(DECISION.c.group_id == group_id, *is_it)
+    matches = DECISION.c.number == number, DECISION.c.part == part
+    query = DECISIONS.where(DECISION.c.group_id == group_id, *matches)
     return _find_decision(session, query)
 
 
@@ -199,12 +198,12 @@ def of_parts(session: Session, whole_id: int) -> list[Decision]:
 
 def replaced_by(session: Session, later_id: int) -> list[Decision]:
     """List the decisions that a later one superseded. A multipart decision comes before its items."""
-    found = DECISIONS.where(DECISION.c.replaced_by_id == later_id)
-    query = found.order_by(DECISION.c.changed_seq, DECISION.c.part)
+    superseded = DECISIONS.where(DECISION.c.replaced_by_id == later_id)
+    query = superseded.order_by(DECISION.c.changed_seq, DECISION.c.part)
     return _list_decisions(session, query)
 
 
-_whole = DECISION.alias("whole")
+_whole = DECISION.alias("parent")
 _follows_whole = sa.exists().where(
     _whole.c.group_id == DECISION.c.group_id,
     _whole.c.number == DECISION.c.number,
@@ -240,15 +239,15 @@ WAITING = (
     in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
     in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
 )
-"""For `hooks.inbox`."""
+"""The inbox queries for decisions that are disputed, have a review date, or need a status update."""
 
 
 def contested(session: Session, person_id: int, most: int) -> list[Decision]:
     """List the decisions under challenge or appeal in all of a person's groups, oldest first."""
     is_member = MEMBERSHIP.c.group_id == DECISION.c.group_id, IS_ACTIVE
-    mine = sa.exists().where(*is_member, MEMBERSHIP.c.person_id == person_id)
+    is_own_group = sa.exists().where(*is_member, MEMBERSHIP.c.person_id == person_id)
     query = (
-        DECISIONS.where(is_in_own_group(DECISION, person_id), _CONTESTED, mine)
+        DECISIONS.where(is_in_own_group(DECISION, person_id), _CONTESTED, is_own_group)
         .order_by(DECISION.c.id)
         .limit(most)
     )
@@ -257,7 +256,7 @@ def contested(session: Session, person_id: int, most: int) -> list[Decision]:
 
 def to_review(session: Session, person_id: int, at: datetime, most: int) -> list[Decision]:
     """List the decisions that are due for review in the groups that a person facilitates."""
-    mine = sa.exists().where(
+    is_own_group = sa.exists().where(
         MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
     due = (
@@ -265,7 +264,7 @@ def to_review(session: Session, person_id: int, at: datetime, most: int) -> list
         DECISION.c.review_at <= at,
         DECISION.c.replaced_by_id.is_(None),
     )
-    query = DECISIONS.where(*due, mine).order_by(DECISION.c.review_at, DECISION.c.id).limit(most)
+    query = DECISIONS.where(*due, is_own_group).order_by(DECISION.c.review_at, DECISION.c.id).limit(most)
     return _list_decisions(session, query)
 
 

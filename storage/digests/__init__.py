@@ -1,0 +1,1 @@
+"""Digest schedules and the pinned card."""

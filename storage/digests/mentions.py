@@ -11,7 +11,7 @@ from storage.db.upsert import insert_or_ignore
 class CalledRow(Model, table=True):
     """The mention of one person on one group's pinned card."""
 
-    __tablename__ = "called"
+    __tablename__ = "card_mention"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     person_id: int = personal_column(

@@ -34,8 +34,8 @@ def post(session: Session, group_id: int, channel: str, at: datetime) -> None:
 
 def post_in(session: Session, channel: str) -> str:
     """Return the id of the forum post that holds the card, or "" if the channel is not a forum."""
-    there = outbox.posted_at(session, PAGE, channel)
-    return there.channel.thread if there is not None else ""
+    card = outbox.posted_at(session, PAGE, channel)
+    return card.channel.thread if card is not None else ""
 
 
 def refresh(session: Session, group_id: int) -> None:
@@ -51,8 +51,8 @@ def refresh_agenda(session: Session, group_id: int) -> None:
 
 
 def _refresh_agenda(session: Session, group_id: int) -> None:
-    coming = MEETING.c.group_id == group_id, MEETING.c.state == MeetingStatus.PLANNED
-    query = outbox.changing_cards(CARD, sa.select(MEETING.c.key).where(*coming))
+    is_planned = MEETING.c.group_id == group_id, MEETING.c.state == MeetingStatus.PLANNED
+    query = outbox.changing_cards(CARD, sa.select(MEETING.c.key).where(*is_planned))
     session.exec(query)
 
 

@@ -14,11 +14,11 @@ class Digest(Model, table=True):
     """The schedule of a digest or of a report.
 
     Each group has one for its channels and one for its coordinators, and a third once its report is set up. For a
-    digest, `told_from` and `told_at` bound the period of the latest issue. For a report, they bound the period that
-    has not been reported on yet.
+    digest, `period_start` and `period_end` bound the period of the latest issue. For a report, they bound the period
+    that has not been reported on yet.
     """
 
-    __tablename__ = "digest"
+    __tablename__ = "digest_schedule"
     __table_args__ = (sa.UniqueConstraint("group_id", "audience"),)
 
     id: int = Field(default=None, primary_key=True)
@@ -47,7 +47,7 @@ class DigestIssue(Model, table=True):
     __tablename__ = "digest_issue"
 
     key: StoredText = Field(primary_key=True)
-    digest_id: int = Field(foreign_key="digest.id", index=True)
+    digest_id: int = Field(foreign_key="digest_schedule.id", index=True)
     period_start: datetime = datetime_column()
     period_end: datetime = datetime_column()
     results: StoredStrings = strings_column()
@@ -60,7 +60,7 @@ DIGEST, ISSUE = table(Digest), table(DigestIssue)
 def add(
     session: Session, key: str, group_id: int, audience: str, rule: str, at: datetime, due_at: datetime | None
 ) -> Digest:
-    """Add a schedule. Its first issue covers the time from `at`, inclusive."""
+    """Add a schedule. Its first issue covers the time from `now`, inclusive."""
     before = at - datetime.resolution
     digest = Digest(
         key=key,
@@ -124,7 +124,7 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
 
 _IS_OWED = DIGEST.c.audience == "report", DIGEST.c.told_from < DIGEST.c.told_at
 OWED = in_own_groups(DIGEST, *_IS_OWED)
-"""For `hooks.inbox`."""
+"""The inbox query for outstanding reports in the person's groups."""
 
 
 def owed_reports(session: Session, person_id: int) -> list[Digest]:

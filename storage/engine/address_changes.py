@@ -56,7 +56,9 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     old_address, new_address = str(old), str(new)
     for column in _CHANNEL_COLUMNS:
         session.exec(_replace_address(column, old_address, new_address))
-    session.exec(sa.update(CHANNEL).where(CHANNEL.c.channel == new_address).values(room=people.room(new)))
+    session.exec(
+        sa.update(CHANNEL).where(CHANNEL.c.channel == new_address).values(shared_address=people.room(new))
+    )
 
     # Members who had left the old channel have left the new one.
     departed = (
@@ -68,7 +70,7 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     for account_id, channels in session.exec(accounts.with_for_update()).all():
         if old_address in channels:
             moved = tuple(new_address if channel == old_address else channel for channel in channels)
-            session.exec(sa.update(ACCOUNT).where(ACCOUNT.c.id == account_id).values(gone_from=moved))
+            session.exec(sa.update(ACCOUNT).where(ACCOUNT.c.id == account_id).values(left_channels=moved))
 
 
 def rename_account(session: Session, old: AccountRef, new: AccountRef) -> None:

@@ -28,7 +28,7 @@ GIVEN_UP = IS_UNSENT & ((OUTBOX.c.state == OutboxState.PARKED) | IS_HELD)
 IN_OWN_HOMES = in_own_groups(CHANNEL, IS_COORDINATOR).join(
     OUTBOX, (OUTBOX.c.address == CHANNEL.c.channel) & GIVEN_UP
 )
-"""For `hooks.inbox`."""
+"""The inbox query for failed messages in the groups that the person coordinates."""
 
 
 class ChannelFailure(NamedTuple):
@@ -50,18 +50,18 @@ def in_homes(session: Session, group_id: int) -> list[ChannelFailure]:
         .order_by(*failure)
     )
     rows = session.exec(query).all()
-    return [ChannelFailure(address, dead_letters > 0, trouble) for address, trouble, dead_letters in rows]
+    return [ChannelFailure(address, dead_letters > 0, reason) for address, reason, dead_letters in rows]
 
 
 def retry_dead_letters(session: Session, address: str, at: datetime, only: str = "") -> int:
     """Retry the failed messages to an address, and return their number.
 
-    A message that was deleted on the platform is queued as a new one, with a new nonce. If `only` is given, just the
-    messages that failed for that reason are retried.
+    A message that was deleted on the platform is queued as a new one, with a new nonce. If `only_failure` is given,
+    just the messages that failed for that reason are retried.
     """
     query = select(OutboxRow).where(GIVEN_UP, OutboxRow.address == address).order_by(col(OutboxRow.id))
     failed = session.exec(query.execution_options(populate_existing=True))
-    # Filtered here, because a condition on `trouble` makes PostgreSQL prefer an index without the address.
+    # Filtered here, because a condition on `failure` makes PostgreSQL prefer an index without the address.
     messages = [message for message in failed if not only or message.trouble == only]
     for message in messages:
         if message.trouble == DeliveryFailure.DELETED:
@@ -75,8 +75,10 @@ def retry_dead_letters(session: Session, address: str, at: datetime, only: str =
         # A statement, not an assignment: a dispatcher may have sent and deleted a blocked message meanwhile.
         retry = update(OutboxRow).where(col(OutboxRow.id) == message.id)
         if message.trouble == DeliveryFailure.DOUBTFUL:
-            retry = retry.values(doubted_at=None)
-        session.exec(retry.values(state=OutboxState.PENDING, stale=True, not_before=at, tries=0, trouble=""))
+            retry = retry.values(uncertain_at=None)
+        session.exec(
+            retry.values(state=OutboxState.PENDING, is_stale=True, not_before=at, attempts=0, failure="")
+        )
     return len(messages)
 
 

@@ -22,7 +22,7 @@ WORDS_LIVE = timedelta(hours=1)
 class RequestRow(Model, table=True):
     """A request that changed something, and must not be executed again."""
 
-    __tablename__ = "request"
+    __tablename__ = "handled_request"
 
     id: StoredText = Field(primary_key=True)
     at: datetime = datetime_column(index=True)
@@ -63,22 +63,22 @@ def recall(session: Session, request_id: str) -> str | None:
 
 
 def looked_up(session: Session, request_id: str, answer: str | None) -> None:
-    """Cache what another query has read through `ANSWER`, which saves `recall` a statement."""
+    """Cache what another query has read through `STORED_REPLY`, which saves `find_stored_reply` a statement."""
     session.shared.setdefault(recall, {}).setdefault(request_id, answer)
 
 
 def remember(session: Session, request_id: str, at: datetime, answer: str) -> None:
     """Store the reply to a request at the end of the batch."""
     session.shared.setdefault(recall, {})[request_id] = answer
-    session.defer(_INSERT_REQUEST, {"id": request_id, "at": at, "answer": answer})
+    session.defer(_INSERT_REQUEST, {"id": request_id, "created_at": at, "reply": answer})
 
 
 def keep_draft(session: Session, key: str, draft: Draft, at: datetime) -> None:
     """Store a draft at the end of the batch, replacing any with the same key."""
-    given = json.dumps(dict(draft.given), ensure_ascii=False)
+    arguments = json.dumps(dict(draft.given), ensure_ascii=False)
     session.defer(
         upsert(session, DraftRow),
-        {"key": key, "account": draft.account, "path": draft.path, "given": given, "at": at},
+        {"key": key, "account": draft.account, "path": draft.path, "arguments": arguments, "created_at": at},
     )
 
 
@@ -95,7 +95,7 @@ def draft(session: Session, key: str, account: str, at: datetime) -> Draft | Non
 def forget_words(session: Session, since: datetime, before: datetime) -> None:
     """Clear the stored replies to the requests of a time range."""
     in_range = col(RequestRow.at) >= since, col(RequestRow.at) < before
-    session.exec(update(RequestRow).where(*in_range, col(RequestRow.answer) != "").values(answer=""))
+    session.exec(update(RequestRow).where(*in_range, col(RequestRow.answer) != "").values(reply=""))
 
 
 def forget(session: Session, at: datetime, since: datetime) -> None:

@@ -35,23 +35,27 @@ class StoredJobs:
         self._purged_at = ALWAYS
 
     async def find_due_times(self, platforms: Collection[str]) -> DueTimes:
+        """Return when the next job and the platforms' next messages are due, and the current outages."""
+
         def find(session: Session) -> DueTimes:
             messages = {
                 (platform, priority): due_at
                 for platform in platforms
                 for priority, due_at in outbox.find_message_due_times(session, platform).items()
             }
-            timer = min(outbox.find_timer_due_times(session).values(), default=None)
-            return DueTimes(timer, messages, outages.present(session))
+            next_job_at = min(outbox.find_timer_due_times(session).values(), default=None)
+            return DueTimes(next_job_at, messages, outages.present(session))
 
         return await self._store.read(find)
 
-    # Timers
+    # Jobs
 
     async def claim_timers(self, now: datetime, limits: Mapping[Priority, int]) -> Sequence[Timer]:
+        """Lease due jobs of the most urgent priority that has any, oldest first."""
         return await self._store.write(lambda session: outbox.claim_timers(session, now, limits), lane=_LANE)
 
     async def postpone_timer(self, timer_id: int, until: datetime) -> None:
+        """Retry a failed job at `until`."""
         await self._store.write(lambda session: outbox.postpone_timer(session, timer_id, until), lane=_LANE)
 
     # Messages
@@ -64,6 +68,8 @@ class StoredJobs:
         busy: Collection[str] = (),
         answered: Collection[str] = (),
     ) -> tuple[Sequence[OutboxMessage], Sequence[Outage]]:
+        """Lease a platform's due messages, after combining those that an outage delayed into summaries."""
+
         def claim(session: Session) -> tuple[Sequence[OutboxMessage], Sequence[Outage]]:
             current = [
                 outage for outage in outages.present(session) if outage.place.startswith(f"{platform}:")
@@ -71,8 +77,8 @@ class StoredJobs:
             to_probe = {outage.place for outage in current if outage.until <= now}
             if not to_probe <= set(answered):
                 return (), current
-            for place in (*to_probe, *outbox.list_long_blocked_channels(session, now, platform)):
-                outages.gather(session, place, now)
+            for address_prefix in (*to_probe, *outbox.list_long_blocked_channels(session, now, platform)):
+                outages.gather(session, address_prefix, now)
             return outbox.claim_messages(session, now, limits, platform, busy), current
 
         return await self._store.write(claim, lane=_LANE)
@@ -85,6 +91,8 @@ class StoredJobs:
         now: datetime,
         next_edit_at: datetime,
     ) -> None:
+        """Record a successful post or edit, update the delivery log, and release the channel's held messages."""
+
         def mark(session: Session) -> None:
             if message.card:
                 outbox.card_sent(session, message.id, str(posted), next_edit_at)
@@ -102,6 +110,8 @@ class StoredJobs:
         await self._store.write(mark, lane=_LANE)
 
     async def repost_card(self, message: OutboxMessage, now: datetime) -> None:
+        """Replace a card that can no longer be edited with a new one."""
+
         def repost(session: Session) -> None:
             outbox.drop(session, message.id)
             if message.posted is not None:
@@ -112,6 +122,8 @@ class StoredJobs:
         await self._store.write(repost, lane=_LANE)
 
     async def drop_message(self, message: OutboxMessage, now: datetime) -> None:
+        """Delete a message that is no longer needed, and log its notifications as dropped."""
+
         def drop(session: Session) -> None:
             for subject in _list_carried_subjects(session, message):
                 delivery_log.mark_sent(session, subject, message.address, (), now)
@@ -120,11 +132,13 @@ class StoredJobs:
         await self._store.write(drop, lane=_LANE)
 
     async def release_message(self, message: OutboxMessage) -> None:
+        """Return a message that was not attempted to its place in the queue."""
         await self._store.write(lambda session: outbox.release_lease(session, message.id), lane=_LANE)
 
     async def postpone_message(
         self, message: OutboxMessage, until: datetime, doubted_at: datetime | None, *, counted: bool
     ) -> None:
+        """Retry a message at `until`."""
         await self._store.write(
             lambda session: outbox.postpone(session, message.id, until, doubted_at, counted=counted),
             lane=_LANE,
@@ -133,11 +147,14 @@ class StoredJobs:
     async def hold_message(
         self, message: OutboxMessage, until: datetime, reason: str, *, counted: bool
     ) -> None:
+        """Retry a message at `until`, or as soon as the bot may write in its channel again."""
         await self._store.write(
             lambda session: outbox.hold(session, message.id, until, str(reason), counted=counted), lane=_LANE
         )
 
     async def give_up_message(self, message: OutboxMessage, reason: str, now: datetime) -> None:
+        """Make a message a dead letter, and log its notifications as failed."""
+
         def give_up(session: Session) -> None:
             outbox.park(session, message.id, reason[:500], now)
             if reason == DeliveryFailure.CLOSED:
@@ -154,11 +171,13 @@ class StoredJobs:
     # Outages
 
     async def record_outage(self, place: str, reason: str, started_at: datetime, now: datetime) -> Outage:
+        """Record a failed attempt, and postpone all messages for the address prefix."""
         return await self._store.write(
             lambda session: outages.begin(session, place, reason, started_at, now), lane=_LANE
         )
 
     async def end_outage(self, outage: Outage) -> None:
+        """End an outage, unless another attempt has failed in the meantime."""
         await self._store.write(
             lambda session: outages.end(session, outage.place, outage.tried_at), lane=_LANE
         )
@@ -166,6 +185,8 @@ class StoredJobs:
     # Maintenance
 
     async def recover_at_startup(self, now: datetime) -> None:
+        """Requeue unfinished work, and schedule a restart of the secret polls whose key is missing."""
+
         def recover(session: Session) -> None:
             if self._store.database.sqlite:  # No other instance can hold a lease.
                 outbox.release_all_leases(session)
@@ -175,6 +196,7 @@ class StoredJobs:
         await self._store.write(recover, lane=_LANE)
 
     async def recover_leases(self, now: datetime) -> None:
+        """Requeue messages whose lease has expired. After a reconnection, also look for missing poll keys."""
         has_reconnected = self._store.reconnected()
 
         def recover(session: Session) -> None:
@@ -187,6 +209,7 @@ class StoredJobs:
         await self._store.write(recover, lane=_LANE)
 
     async def purge_expired(self, now: datetime) -> None:
+        """Delete all data that is past its retention period."""
         since, self._purged_at = self._purged_at, now
 
         def purge(session: Session) -> None:

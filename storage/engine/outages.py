@@ -30,7 +30,7 @@ SHORTEST, LONGEST = 2, 300
 
 
 class OutageRow(Model, table=True):
-    """A current outage. `place` is the prefix of the affected addresses, such as "discord:" or "slack:T1/"."""
+    """A current outage. `address_prefix` is the prefix of the affected addresses, such as "discord:" or "slack:T1/"."""
 
     __tablename__ = "outage"
 
@@ -46,8 +46,17 @@ OUTAGE: Final = table(OutageRow)
 _CURRENT = sa.select(OUTAGE).order_by(OUTAGE.c.since)  # The dispatcher runs it after each command.
 
 
+_POSTPONE_MESSAGES = (
+    sa.update(OUTBOX)
+    .where(begins(OUTBOX.c.address, sa.bindparam("prefix", type_=sa.String)))
+    .where(OUTBOX.c.state == OutboxState.PENDING, OUTBOX.c.not_before < sa.bindparam("until"))
+    .values(not_before=sa.bindparam("until"))
+)
+
+
 def _make_outage(row: sa.Row[*tuple[Any, ...]]) -> Outage:
-    return Outage(row.place, row.since, row.tried_at, row.tried_at + timedelta(seconds=row.pause), row.why)
+    address_prefix, started_at, tried_at, delay_seconds, reason = row
+    return Outage(address_prefix, started_at, tried_at, tried_at + timedelta(seconds=delay_seconds), reason)
 
 
 def present(session: Session) -> list[Outage]:
@@ -56,26 +65,29 @@ def present(session: Session) -> list[Outage]:
 
 
 def begin(session: Session, place: str, why: str, began: datetime, at: datetime) -> Outage:
-    """Record that an attempt which started at `began` has failed, and postpone the platform's messages.
+    """Record that an attempt which started at `started_at` has failed, and postpone the platform's messages.
 
     Each failure doubles the delay. Concurrent attempts count as one.
     """
     known = next((outage for outage in present(session) if outage.place == place), None)
     if known is not None and known.tried_at >= began:
         return known
-    since, pause = at, SHORTEST
+    since, delay_seconds = at, SHORTEST
     if known is not None:
-        since, pause = known.since, min(2 * (known.until - known.tried_at).seconds, LONGEST)
+        since, delay_seconds = known.since, min(2 * (known.until - known.tried_at).seconds, LONGEST)
     # An upsert, because another instance may be recording the same outage.
     session.exec(
         upsert(session, OutageRow),
-        params={"place": place, "since": since, "tried_at": at, "pause": pause, "why": why[:500]},
+        params={
+            "address_prefix": place,
+            "started_at": since,
+            "tried_at": at,
+            "delay_seconds": delay_seconds,
+            "reason": why[:500],
+        },
     )
-    until = at + timedelta(seconds=pause)
-    too_early = col(OutboxRow.state) == OutboxState.PENDING, col(OutboxRow.not_before) < until
-    session.exec(
-        update(OutboxRow).where(begins(OUTBOX.c.address, place), *too_early).values(not_before=until)
-    )
+    until = at + timedelta(seconds=delay_seconds)
+    session.exec(_POSTPONE_MESSAGES, params={"prefix": place, "until": until})
     return Outage(place, since, at, until, why)
 
 
@@ -113,7 +125,7 @@ def gather(session: Session, place: str, at: datetime) -> None:
         session.exec(
             update(OutboxRow)
             .where(col(OutboxRow.id).in_(ids))
-            .values(state=OutboxState.LISTED, listed=subject)
+            .values(state=OutboxState.LISTED, summary_subject=subject)
         )
         enqueue_card(session, MISSED, subject, address, at)
     session.write_deferred()
@@ -144,7 +156,7 @@ def missed(session: Session, address: str, subject: str) -> list[tuple[str, str]
 
 @frozen
 class Backlog:
-    """The numbers of queued messages and of dead letters, and the due time of the earliest timer."""
+    """The numbers of queued messages and of dead letters, and the due time of the earliest job."""
 
     waiting: int
     parked: int
@@ -155,11 +167,11 @@ class Backlog:
 
 def backlog(session: Session, before: datetime) -> Backlog:
     """Measure the job queue. Messages that were given up by `before` count as stuck."""
-    waiting = select(func.count()).where(col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)))
-    parked = select(func.count()).where(OutboxRow.state == OutboxState.PARKED)
-    stuck = parked.where(OutboxRow.not_before <= before)
-    timer = select(func.min(TimerRow.due_at))
-    query = sa.select(*(figure.scalar_subquery() for figure in (waiting, parked, stuck, timer)))
+    queued = select(func.count()).where(col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)))
+    dead_letters = select(func.count()).where(OutboxRow.state == OutboxState.PARKED)
+    stuck = dead_letters.where(OutboxRow.not_before <= before)
+    next_job_at = select(func.min(TimerRow.due_at))
+    query = sa.select(*(figure.scalar_subquery() for figure in (queued, dead_letters, stuck, next_job_at)))
     return Backlog(*session.exec(query).one())
 
 
@@ -179,7 +191,7 @@ def forget(session: Session, before: datetime) -> None:
 IN_OWN_GROUPS: Final = in_own_groups(CHANNEL, IS_COORDINATOR).join(
     OUTAGE, begins(CHANNEL.c.channel, OUTAGE.c.place)
 )
-"""For `hooks.inbox`."""
+"""The inbox query for outages in the groups that the person coordinates."""
 
 
 def of_coordinator(session: Session, person_id: int) -> list[Outage]:

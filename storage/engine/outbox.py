@@ -1,10 +1,10 @@
-"""Timers and the transactional outbox. Both are written in the transaction of the command that needs them.
+"""Jobs and the transactional outbox. Both are written in the transaction of the command that needs them.
 
 An outbox row names what to show, and is rendered when it is sent. A card is a message that is edited when its subject
 changes; several changes are combined into one edit.
 
 The scheduler and the dispatcher change these rows without the group's lock, so they are written with statements and
-never by assignment. The statements that run for every command, timer or message are built once.
+never by assignment. The statements that run for every command, job or message are built once.
 """
 
 from collections.abc import Callable, Collection, Mapping
@@ -20,7 +20,7 @@ from sqlmodel import Field, col, delete, func, select, update
 from bot.addresses import MessageRef
 from bot.errors import HELD
 from bot.ports import OutboxMessage, PendingDelivery, Priority, QueuedMessage, Timer
-from storage.db.base import Model, StoredText, datetime_column, enum, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, enum, is_one_of, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
@@ -36,7 +36,7 @@ class OutboxState(StrEnum):
     SENT = "sent"
     """A card that is up to date. Other messages are deleted once they are sent."""
     PARKED = "parked"
-    """A dead letter."""
+    """Given up. It is not retried until someone resends it."""
     LISTED = "listed"
     """Replaced by an outage summary."""
 
@@ -44,10 +44,10 @@ class OutboxState(StrEnum):
 class TimerRow(Model, table=True):
     """A scheduled command. `kind` is its path, and `subject` the key of the entity that it acts on."""
 
-    __tablename__ = "timer"
+    __tablename__ = "job"
     __table_args__ = (
         sa.UniqueConstraint("kind", "subject", "due_at"),
-        sa.Index("ix_timer_queue", "priority", "held_until", "id"),
+        sa.Index("ix_job_queue", "priority", "available_at", "id"),
     )
 
     id: int = Field(default=None, primary_key=True)
@@ -60,15 +60,17 @@ class TimerRow(Model, table=True):
 
 
 class OutboxRow(Model, table=True):
-    """A message to send. A card keeps its row after it is sent, and `posted` then refers to the message."""
+    """A message to send. A card keeps its row after it is sent, and `message_ref` then refers to the message."""
 
     __tablename__ = "outbox"
     __table_args__ = (
-        sa.Index("ix_outbox_card", "kind", "subject", "address", unique=True, sqlite_where=sa.text("card")),
+        sa.Index(
+            "ix_outbox_card", "kind", "subject", "address", unique=True, sqlite_where=sa.text("is_card")
+        ),
         sa.Index("ix_outbox_queue", "state", "platform", "priority", "not_before", "id"),
         sa.Index("ix_outbox_subject", "subject", "kind", "state"),
         sa.Index(
-            "ix_outbox_troubled", "platform", "state", "not_before", sqlite_where=sa.text("trouble <> ''")
+            "ix_outbox_failure", "platform", "state", "not_before", sqlite_where=sa.text("failure <> ''")
         ),
         sa.Index("ix_outbox_address", "address", "state"),
     )
@@ -91,7 +93,7 @@ class OutboxRow(Model, table=True):
     """The time of an attempt whose outcome is unknown."""
     posted: str = personal_column(default="")
     trouble: StoredText = ""
-    """Why it was parked, or is held (`GatewayError.trouble`)."""
+    """Why it was given up, or is held: a `DeliveryFailure` or the text of an error."""
     listed: StoredText = ""
     """The subject of the outage summary that replaces it (storage/engine/outages.py)."""
 
@@ -101,19 +103,19 @@ OUTBOX = table(OutboxRow)
 _INSERT_OUTBOX = sa.insert(OUTBOX)
 REMOVED: Final = "removed"
 """The kind of outbox row that deletes a posted message."""
-IS_CARD: Final = sa.text("outbox.card")
-"""Written as in the condition of `ix_outbox_card`. For `outbox.card = 1` SQLite would read all messages."""
-IS_HELD: Final = OUTBOX.c.trouble.in_([str(hindrance) for hindrance in HELD])
+IS_CARD: Final = sa.text("outbox.is_card")
+"""Written as in the condition of `ix_outbox_card`. For `outbox.is_card = 1` SQLite would read all messages."""
+IS_HELD: Final = is_one_of(OUTBOX.c.trouble, map(str, HELD))
 """Messages to a channel in which the bot may not write at present."""
-IS_UNSENT: Final = OUTBOX.c.state.in_((OutboxState.PENDING, OutboxState.SENDING, OutboxState.PARKED))
+IS_UNSENT: Final = is_one_of(OUTBOX.c.state, (OutboxState.PENDING, OutboxState.SENDING, OutboxState.PARKED))
 _IS_SETTLED: Final = (OUTBOX.c.posted != "") | (OUTBOX.c.state == OutboxState.PARKED)
 """Cards that were posted or given up."""
 LONG_SILENT = 3
 """After this many attempts, a channel has been blocked for an hour or more."""
 LEASE = timedelta(seconds=60)
-"""How long an instance may work on a timer or message before another can claim it."""
-_HAS_TROUBLE: Final = sa.text("outbox.trouble <> ''")
-"""Written as in the condition of `ix_outbox_troubled`, so that SQLite uses that index."""
+"""How long an instance may work on a job or message before another can claim it."""
+_HAS_TROUBLE: Final = sa.text("outbox.failure <> ''")
+"""Written as in the condition of `ix_outbox_failure`, so that SQLite uses that index."""
 
 
 def _select_per_priority(
@@ -121,7 +123,7 @@ def _select_per_priority(
 ) -> sa.Select[*tuple[Any, ...]]:
     """Select the smallest value of a column for each priority: one index lookup each, where GROUP BY would scan."""
     earliest = sa.select(sa.func.min(column)).where(*conditions)
-    return sa.select(*(earliest.where(priority == each.value).scalar_subquery() for each in Priority))
+    return sa.select(*(earliest.where(priority == level.value).scalar_subquery() for level in Priority))
 
 
 def _by_priority(*times: datetime | None) -> dict[Priority, datetime]:
@@ -145,7 +147,7 @@ def _claim_most_urgent(
     return []
 
 
-# Timers
+# Jobs
 
 _TIMER = (TIMER.c.id, TIMER.c.kind, TIMER.c.subject, TIMER.c.due_at)
 
@@ -153,7 +155,7 @@ _TIMER = (TIMER.c.id, TIMER.c.kind, TIMER.c.subject, TIMER.c.due_at)
 def schedule_job(
     session: Session, kind: str, subject: str, due_at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
-    """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same timer twice has no effect."""
+    """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same job twice has no effect."""
     session.promised = True
     session.exec(
         insert_or_ignore(session, TimerRow, on=("kind", "subject", "due_at")),
@@ -161,7 +163,7 @@ def schedule_job(
             "kind": kind,
             "subject": subject,
             "due_at": due_at,
-            "held_until": due_at,
+            "available_at": due_at,
             "priority": priority.value,
         },
     )
@@ -173,28 +175,28 @@ _CANCEL_TIMERS = sa.delete(TIMER).where(
 
 
 def cancel_jobs(session: Session, kind: str, subject: str) -> None:
-    """Delete all timers of a kind for a subject."""
+    """Delete all jobs of a kind for a subject."""
     session.exec(_CANCEL_TIMERS, params={"kind": kind, "subject": subject})
 
 
-_LOCK_TIMER = sa.select(*_TIMER).where(TIMER.c.id == sa.bindparam("timer_id")).with_for_update()
-_DELETE_TIMER = sa.delete(TIMER).where(TIMER.c.id == sa.bindparam("timer_id"))
+_LOCK_TIMER = sa.select(*_TIMER).where(TIMER.c.id == sa.bindparam("job_id")).with_for_update()
+_DELETE_TIMER = sa.delete(TIMER).where(TIMER.c.id == sa.bindparam("job_id"))
 
 
 def timer(session: Session, timer_id: int) -> Timer | None:
-    """Lock and return a timer. Return None if it was cancelled, or another instance has already fired it."""
-    row = session.exec(_LOCK_TIMER, params={"timer_id": timer_id}).first()
+    """Lock and return a job. Return None if it was cancelled, or another instance has already fired it."""
+    row = session.exec(_LOCK_TIMER, params={"job_id": timer_id}).first()
     return Timer(*row) if row else None
 
 
 def finish_timer(session: Session, timer_id: int) -> None:
-    """Delete a timer that has fired."""
-    session.exec(_DELETE_TIMER, params={"timer_id": timer_id})
+    """Delete a job that has fired."""
+    session.exec(_DELETE_TIMER, params={"job_id": timer_id})
 
 
 def postpone_timer(session: Session, timer_id: int, until: datetime) -> None:
-    """Keep a timer from being claimed before a given time."""
-    session.exec(update(TimerRow).where(col(TimerRow.id) == timer_id).values(held_until=until))
+    """Keep a job from being claimed before a given time."""
+    session.exec(update(TimerRow).where(col(TimerRow.id) == timer_id).values(available_at=until))
 
 
 _TIMER_DUE_TIMES = _select_per_priority(TIMER.c.held_until, TIMER.c.priority)
@@ -208,22 +210,22 @@ _DUE_TIMERS = (
 _LEASE_TIMERS = (
     sa.update(TIMER)
     .where(TIMER.c.id.in_(_DUE_TIMERS.scalar_subquery()))
-    .values(held_until=sa.bindparam("until"))
+    .values(available_at=sa.bindparam("until"))
     .returning(*_TIMER)
 )
 
 
 def find_timer_due_times(session: Session) -> dict[Priority, datetime]:
-    """Return when the next timer of each priority can be claimed."""
+    """Return when the next job of each priority can be claimed."""
     return _by_priority(*session.exec(_TIMER_DUE_TIMES).one())
 
 
 def claim_timers(session: Session, now: datetime, limits: Mapping[Priority, int]) -> list[Timer]:
-    """Lease due timers of the most urgent priority that has any, and return them oldest first."""
-    timers = _claim_most_urgent(
+    """Lease due jobs of the most urgent priority that has any, and return them oldest first."""
+    jobs = _claim_most_urgent(
         find_timer_due_times(session), now, limits, partial(_lease_timers, session, now)
     )
-    return sorted(timers, key=lambda timer: (timer.due_at, timer.id))
+    return sorted(jobs, key=lambda job: (job.due_at, job.id))
 
 
 def _lease_timers(session: Session, now: datetime, priority: int, limit: int) -> list[Timer]:
@@ -234,7 +236,7 @@ def _lease_timers(session: Session, now: datetime, priority: int, limit: int) ->
 # Queueing messages
 
 _MARK_STALE = sa.update(OUTBOX).values(
-    stale=True,
+    is_stale=True,
     state=sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING.value), else_=OUTBOX.c.state),
 )
 _REFRESH_CARDS = _MARK_STALE.where(
@@ -258,10 +260,10 @@ def _make_values(
         "subject": subject,
         "address": address,
         "platform": address.partition(":")[0],
-        "card": card,
+        "is_card": card,
         "not_before": not_before,
         "priority": priority.value,
-        "posted": posted,
+        "message_ref": posted,
     }
 
 
@@ -288,7 +290,7 @@ def _get_card_subject(subject: str) -> str:
 def enqueue_message(
     session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
-    """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `at`."""
+    """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `not_before`."""
     session.promised = True
     session.posts.append(QueuedMessage(kind, subject, address, at))
     session.defer(_INSERT_OUTBOX, _make_values(kind, subject, address, at, priority=priority))
@@ -319,7 +321,7 @@ def enqueue_card(
     session.promised = True
     session.posts.append(QueuedMessage(kind, subject, address, at))
     session.defer(
-        insert_or_ignore(session, OutboxRow, on=("kind", "subject", "address"), where="card"),
+        insert_or_ignore(session, OutboxRow, on=("kind", "subject", "address"), where="is_card"),
         _make_values(kind, subject, address, at, card=True, priority=priority),
     )
 
@@ -349,7 +351,7 @@ def hold_back(session: Session, kind: str, subject: str) -> int:
         col(OutboxRow.doubted_at).is_(None),
     )
     return session.exec(
-        update(OutboxRow).where(_is_about(kind, subject), *untried).values(stale=True)
+        update(OutboxRow).where(_is_about(kind, subject), *untried).values(is_stale=True)
     ).rowcount
 
 
@@ -359,8 +361,8 @@ _POSTED_CARD = select(OutboxRow.posted).where(*_IS_MESSAGE_AT, IS_CARD, OutboxRo
 def find_posted_card(session: Session, kind: str, subject: str, address: str) -> MessageRef | None:
     """Return the message of a card in a channel. Return None if it is not posted yet, was deleted or was rejected."""
     params = {"kind": kind, "subject": _get_card_subject(subject), "address": address}
-    posted = session.exec(_POSTED_CARD, params=params).first()
-    return MessageRef.parse(posted) if posted else None
+    message_ref = session.exec(_POSTED_CARD, params=params).first()
+    return MessageRef.parse(message_ref) if message_ref else None
 
 
 _NEWEST_POSTED = (
@@ -377,15 +379,15 @@ _NEWEST_POSTED = (
 
 def posted_at(session: Session, kind: str, address: str) -> MessageRef | None:
     """Return the message of the newest card of a kind in a channel."""
-    posted = session.exec(_NEWEST_POSTED, params={"address": address, "kind": kind}).first()
-    return MessageRef.parse(posted) if posted else None
+    message_ref = session.exec(_NEWEST_POSTED, params={"address": address, "kind": kind}).first()
+    return MessageRef.parse(message_ref) if message_ref else None
 
 
 _LATER = OUTBOX.alias("later")
 
 
 def cards_below(session: Session, kind: str, subject: str, address: str, most: int) -> int:
-    """Count the cards that were posted in a channel after a given one, up to `most`."""
+    """Count the cards that were posted in a channel after a given one, up to `limit`."""
     own_id = select(OutboxRow.id).where(_is_card_at(kind, subject, address)).scalar_subquery()
     below = sa.select(_LATER.c.id).where(
         _LATER.c.address == address, _LATER.c.state == OutboxState.SENT, _LATER.c.id > own_id
@@ -417,11 +419,11 @@ def unposted(session: Session, post: QueuedMessage) -> PendingDelivery | None:
     row = session.exec(_UNSENT_EDIT if post.is_edit else _UNSENT_POST, params=params).first()
     if row is None:
         return None
-    state, not_before, trouble, tries = row
-    held = "" if trouble else _find_hold_reason(session, post.address) or ""
+    state, not_before, failure, attempts = row
+    held = "" if failure else _find_hold_reason(session, post.address) or ""
     until = not_before if state is OutboxState.PENDING else None
-    may_rest = post.is_edit and not (tries or trouble or held)
-    return PendingDelivery(post.address, until, trouble, state is OutboxState.PARKED, held, may_rest)
+    may_be_throttled = post.is_edit and not (attempts or failure or held)
+    return PendingDelivery(post.address, until, failure, state is OutboxState.PARKED, held, may_be_throttled)
 
 
 _HOLD_REASON = (
@@ -486,7 +488,10 @@ _LEASE_MESSAGES = (
     sa.update(OUTBOX)
     .where(OUTBOX.c.id.in_(_DUE_MESSAGES.scalar_subquery()))
     .values(
-        state=OutboxState.SENDING, stale=False, leased_until=sa.bindparam("until"), tries=OUTBOX.c.tries + 1
+        state=OutboxState.SENDING,
+        is_stale=False,
+        leased_until=sa.bindparam("until"),
+        attempts=OUTBOX.c.tries + 1,
     )
     .returning(OUTBOX)
 )
@@ -508,17 +513,17 @@ _MARK_CARD_SENT = (
     .where(_IS_MESSAGE)
     .values(
         state=sa.case((OUTBOX.c.stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
-        posted=sa.bindparam("posted_as"),
+        message_ref=sa.bindparam("posted_as"),
         not_before=sa.bindparam("until"),
-        tries=0,
-        doubted_at=None,
-        trouble="",
+        attempts=0,
+        uncertain_at=None,
+        failure="",
     )
 )
 _RELEASE_HELD = (
     sa.update(OUTBOX)
     .where(OUTBOX.c.address == sa.bindparam("to_address"), IS_HELD, OUTBOX.c.state == OutboxState.PENDING)
-    .values(not_before=sa.bindparam("now"), trouble="")
+    .values(not_before=sa.bindparam("now"), failure="")
 )
 
 
@@ -552,20 +557,22 @@ def _make_message(row: sa.Row[*tuple[Any, ...]]) -> OutboxMessage:
         row.kind,
         row.subject,
         row.address,
-        row.card,
+        row.is_card,
         nonce,
-        row.tries,
-        MessageRef.parse(row.posted) if row.posted else None,
-        row.doubted_at,
+        row.attempts,
+        MessageRef.parse(row.message_ref) if row.message_ref else None,
+        row.uncertain_at,
         Priority(row.priority),
     )
 
 
 def _requeue_message(message_id: int, *, counted: bool) -> sa.Update:
     statement = (
-        update(OutboxRow).where(col(OutboxRow.id) == message_id).values(state=OutboxState.PENDING, stale=True)
+        update(OutboxRow)
+        .where(col(OutboxRow.id) == message_id)
+        .values(state=OutboxState.PENDING, is_stale=True)
     )
-    return statement if counted else statement.values(tries=OutboxRow.tries - 1)
+    return statement if counted else statement.values(attempts=OutboxRow.tries - 1)
 
 
 def release_lease(session: Session, message_id: int) -> None:
@@ -574,7 +581,7 @@ def release_lease(session: Session, message_id: int) -> None:
 
 
 def card_sent(session: Session, message_id: int, posted: str, rests_until: datetime) -> None:
-    """Record that a card was posted or edited. It is not edited again before `rests_until`."""
+    """Record that a card was posted or edited. It is not edited again before `next_edit_at`."""
     session.exec(
         _MARK_CARD_SENT, params={"message_id": message_id, "posted_as": posted, "until": rests_until}
     )
@@ -589,17 +596,17 @@ def postpone(
         session: The transaction.
         message_id: The id of the outbox row.
         until: The time of the next attempt.
-        doubted_at: The time of an attempt whose outcome is unknown, if there was one.
+        uncertain_at: The time of an attempt whose outcome is unknown, if there was one.
         counted: Whether the last attempt counts towards the limit.
     """
     session.exec(
-        _requeue_message(message_id, counted=counted).values(not_before=until, doubted_at=doubted_at)
+        _requeue_message(message_id, counted=counted).values(not_before=until, uncertain_at=doubted_at)
     )
 
 
 def hold(session: Session, message_id: int, until: datetime, why: str, *, counted: bool) -> None:
     """Retry a claimed message at `until`, because the bot may not write in its channel."""
-    session.exec(_requeue_message(message_id, counted=counted).values(not_before=until, trouble=why))
+    session.exec(_requeue_message(message_id, counted=counted).values(not_before=until, failure=why))
 
 
 def release(session: Session, address: str, at: datetime) -> None:
@@ -615,7 +622,7 @@ def list_long_blocked_channels(session: Session, now: datetime, platform: str) -
 def park(session: Session, message_id: int, why: str, at: datetime) -> None:
     """Make a message a dead letter. It is not retried until someone resends it."""
     message = update(OutboxRow).where(col(OutboxRow.id) == message_id)
-    session.exec(message.values(state=OutboxState.PARKED, stale=True, not_before=at, trouble=why))
+    session.exec(message.values(state=OutboxState.PARKED, is_stale=True, not_before=at, failure=why))
 
 
 def drop(session: Session, message_id: int) -> None:
@@ -623,10 +630,14 @@ def drop(session: Session, message_id: int) -> None:
     session.exec(_DELETE_MESSAGE, params={"message_id": message_id})
 
 
+_DELETE_SETTLED_CARDS = sa.delete(OUTBOX).where(
+    OUTBOX.c.address == sa.bindparam("address"), OUTBOX.c.kind == sa.bindparam("kind"), _IS_SETTLED
+)
+
+
 def drop_settled_cards(session: Session, kind: str, address: str) -> None:
     """Stop editing the cards of a kind in a channel that were posted or given up. Unsent ones stay queued."""
-    cards = col(OutboxRow.address) == address, col(OutboxRow.kind) == kind
-    session.exec(delete(OutboxRow).where(*cards, _IS_SETTLED))
+    session.exec(_DELETE_SETTLED_CARDS, params={"address": address, "kind": kind})
 
 
 def requeue_abandoned(session: Session, now: datetime) -> None:
@@ -639,15 +650,15 @@ def requeue_abandoned(session: Session, now: datetime) -> None:
     )
     for message in session.exec(query).all():
         assert message.leased_until is not None
-        doubted_at = message.doubted_at or message.leased_until - LEASE
-        postpone(session, message.id, message.not_before, doubted_at, counted=True)
+        uncertain_at = message.doubted_at or message.leased_until - LEASE
+        postpone(session, message.id, message.not_before, uncertain_at, counted=True)
 
 
 def release_all_leases(session: Session) -> None:
-    """Requeue all claimed timers and messages. Only safe when no other instance uses the database."""
+    """Requeue all claimed jobs and messages. Only safe when no other instance uses the database."""
     requeue_abandoned(session, datetime.max.replace(tzinfo=UTC))
     leased = update(TimerRow).where(col(TimerRow.held_until) != TimerRow.due_at)
-    session.exec(leased.values(held_until=TimerRow.due_at))
+    session.exec(leased.values(available_at=TimerRow.due_at))
 
 
 # After a restore
@@ -656,7 +667,7 @@ def release_all_leases(session: Session) -> None:
 def doubt_unposted(session: Session, at: datetime) -> None:
     """Mark the due cards that the backup knows as unposted, because they may have arrived since."""
     due = col(OutboxRow.card), col(OutboxRow.posted) == "", col(OutboxRow.not_before) <= at
-    session.exec(update(OutboxRow).where(*due).values(doubted_at=OutboxRow.not_before))
+    session.exec(update(OutboxRow).where(*due).values(uncertain_at=OutboxRow.not_before))
 
 
 def drop_due(session: Session, at: datetime) -> None:

@@ -1,6 +1,5 @@
-"""Sent emails, for matching replies and bounces; answers to inbound email; and quotas for new addresses."""
+"""Sent emails, for matching replies and bounces; responses to inbound email; and quotas for new addresses."""
 
-from dataclasses import asdict
 from datetime import UTC, datetime, timedelta
 from typing import Final
 
@@ -25,16 +24,17 @@ from storage.engine import outbox
 from storage.engine.outbox import IS_CARD, OutboxRow
 
 ANSWER: Final = "answer to an e-mail"
-"""The kind of message that answers an email. Its subject is the key of a `LetterAnswer`."""
+"""The kind of message that responds to an email. Its subject is the key of an `EmailResponse`."""
 ANSWERS_KEPT: Final = timedelta(days=30)
 
 
 class LetterRow(Model, table=True):
     """A sent email. `SentEmail` describes the columns."""
 
-    __tablename__ = "letter"
+    __tablename__ = "sent_email"
 
     mark: StoredText = Field(primary_key=True)
+    """The part of its Message-ID before the `@`."""
     account: str = personal_column(Text("e-mails that we sent you"), index=True)
     polls: StoredStrings = strings_column()
     stop: StoredText
@@ -45,9 +45,9 @@ class LetterRow(Model, table=True):
 
 
 class LetterAnswer(Model, table=True):
-    """The answer to an inbound email. It is stored in the same transaction as the vote."""
+    """The response to an inbound email. It is stored in the same transaction as the vote."""
 
-    __tablename__ = "letter_answer"
+    __tablename__ = "email_response"
 
     key: StoredText = Field(primary_key=True)
     account: str = personal_column(Text("our answers to your e-mails"), index=True)
@@ -61,7 +61,7 @@ class LetterAnswer(Model, table=True):
 class NewAddressesRow(Model, table=True):
     """How many emails of a kind went to new addresses, on the last day (UTC) that had any."""
 
-    __tablename__ = "new_addresses"
+    __tablename__ = "server_email_quota"
 
     kind: StoredText = Field(primary_key=True)
     day: StoredText
@@ -86,11 +86,21 @@ LETTER, ANSWERS, SPENT = table(LetterRow), table(LetterAnswer), table(NewAddress
 
 def keep(session: Session, letter: SentEmail) -> None:
     """Store a sent email, replacing the record of an earlier attempt to send it."""
-    session.exec(upsert(session, LetterRow), params=asdict(letter) | {"account": str(letter.account)})
+    values = {
+        "message_id": letter.mark,
+        "account": str(letter.account),
+        "poll_keys": letter.polls,
+        "unsubscribe_command": letter.stop,
+        "subject": letter.subject,
+        "digest": letter.digest,
+        "sent_at": letter.sent_at,
+        "expires_at": letter.until,
+    }
+    session.exec(upsert(session, LetterRow), params=values)
 
 
 def find(session: Session, mark: str) -> SentEmail | None:
-    """Return the sent email whose Message-ID begins with `mark`."""
+    """Return the sent email whose Message-ID begins with `message_id`."""
     row = session.get(LetterRow, mark, populate_existing=True)
     if row is None:
         return None
@@ -118,18 +128,18 @@ def drop(session: Session, mark: str) -> None:
     session.exec(delete(LetterRow).where(col(LetterRow.mark) == mark))
 
 
-# Answers to inbound email
+# Responses to inbound email
 
 
 def promise_answer(session: Session, answer: LetterAnswer) -> None:
-    """Store an answer and queue it. It is queued as a card, because an outage summary never replaces cards."""
+    """Store a response and queue it. It is queued as a card, because an outage summary never replaces cards."""
     session.add(answer)
     address = str(ChannelRef.private(AccountRef.parse(answer.account)))
     outbox.enqueue_card(session, ANSWER, answer.key, address, answer.at)
 
 
 def answer(session: Session, key: str) -> LetterAnswer | None:
-    """Return the answer with this key."""
+    """Return the response with this key."""
     return session.get(LetterAnswer, key)
 
 
@@ -142,7 +152,7 @@ def answers_since(session: Session, account: str, since: datetime) -> int:
 
 
 def forget(session: Session, at: datetime) -> None:
-    """Purge the sent emails that can no longer be replied to, and old answers with their outbox rows."""
+    """Purge the sent emails that can no longer be replied to, and old responses with their outbox rows."""
     session.exec(delete(LetterRow).where(col(LetterRow.until) < at))
     has_expired = col(LetterAnswer.at) < at - ANSWERS_KEPT
     keys = select(LetterAnswer.key).where(has_expired)
@@ -165,11 +175,15 @@ def spend_new_addresses(
         insert_or_ignore(session, InvitationQuotaRow, on=("person_id",)),
         params={"person_id": person_id, "day": today, "sent": 0},
     )
-    quota = session.get_one(InvitationQuotaRow, person_id, with_for_update=True, populate_existing=True)
-    if quota.day < today:
-        quota.day, quota.sent = today, 0
-    granted = _spend_server_quota(session, budget, today, min(wanted, MAX_INVITATIONS_PER_DAY - quota.sent))
-    quota.sent += granted
+    personal_quota = session.get_one(
+        InvitationQuotaRow, person_id, with_for_update=True, populate_existing=True
+    )
+    if personal_quota.day < today:
+        personal_quota.day, personal_quota.sent = today, 0
+    granted = _spend_server_quota(
+        session, budget, today, min(wanted, MAX_INVITATIONS_PER_DAY - personal_quota.sent)
+    )
+    personal_quota.sent += granted
     return granted
 
 

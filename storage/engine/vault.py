@@ -1,7 +1,7 @@
 """The vault: workspace tokens, email addresses and other secrets.
 
-Values are encrypted (Fernet) with a key derived from CONVENOR_SECRET_KEY. Each ciphertext includes its own space and
-key, so that swapped rows are detected.
+Values are encrypted (Fernet) with a key derived from CONVENOR_SECRET_KEY. Each ciphertext includes its own namespace
+and key, so that swapped rows are detected.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ if TYPE_CHECKING:
     from storage.session import UnitOfWork
 
 PLAIN = "plain."
-"""Spaces with this prefix are not encrypted."""
+"""Namespaces with this prefix are not encrypted."""
 FINDABLE = frozenset((ADDRESSES,))
-"""Spaces whose keys can be looked up by their value, an email address. Each value has an index row, whose space
+"""Namespaces whose keys can be looked up by their value, an email address. Each value has an index row, whose namespace
 contains a keyed hash of the mailbox. Both rows have the same key, so they are deleted together."""
 _FOUND = f"{PLAIN}mailbox"
 _LANE = "vault"
@@ -63,12 +63,12 @@ def _delete_value(session: Session, space: str, key: str) -> None:
 
 
 def forget(session: Session, key: str) -> None:
-    """Delete the values with this key in all spaces, when an account or a webhook is deleted."""
+    """Delete the values with this key in all namespaces, when an account or a webhook is deleted."""
     session.exec(delete(VaultRow).where(col(VaultRow.key) == key))
 
 
 def forget_ended(session: Session, at: datetime) -> None:
-    """Delete the values that expired before the day of `at`."""
+    """Delete the values that expired before the day of `now`."""
     today = f"{ENDING}{at:%Y%m%d}"
     session.exec(delete(VaultRow).where(col(VaultRow.space) >= ENDING, col(VaultRow.space) < today))
 
@@ -79,13 +79,13 @@ def count_unreadable(values: Sequence[str], secret: str | None) -> int:
         return len(values)
     from cryptography.fernet import InvalidToken
 
-    cipher, unread = _make_cipher(secret), 0
+    cipher, unreadable = _make_cipher(secret), 0
     for value in values:
         try:
             cipher.decrypt(value.encode())
         except InvalidToken:
-            unread += 1
-    return unread
+            unreadable += 1
+    return unreadable
 
 
 def _make_cipher(secret: str) -> Fernet:
@@ -106,6 +106,7 @@ class StoredVault:
         self._cipher: Fernet | None = None
 
     async def get(self, space: str, key: str) -> str | None:
+        """Return a decrypted value, or None if there is none."""
         return await self._store.read(lambda session: self.read(session, space, key))
 
     def read(self, session: Session, space: str, key: str) -> str | None:
@@ -115,20 +116,23 @@ class StoredVault:
         return None if value is None else self._decrypt(space, key, value)
 
     async def all(self, space: str) -> Mapping[str, str]:
+        """Return all decrypted values of a namespace, by key."""
         values = await self._store.read(lambda session: _list_items(session, space))
         return {key: self._decrypt(space, key, value) for key, value in values}
 
     async def keys(self, space: str, value: str) -> Sequence[str]:
+        """List the keys whose value is an address of the same mailbox, building the index first if it is missing."""
         if await self.get(_FOUND, space) is None:
             await self._build_index(space)
-        found = self._make_index_space(space, value)
-        return await self._store.read(lambda session: _list_keys(session, found))
+        index_namespace = self._make_index_space(space, value)
+        return await self._store.read(lambda session: _list_keys(session, index_namespace))
 
     def found(self, session: Session, space: str, value: str) -> Sequence[str]:
         """List the keys that have a given value, within the caller's transaction."""
         return _list_keys(session, self._make_index_space(space, value))
 
     async def put(self, space: str, key: str, value: str) -> None:
+        """Store a value in a transaction of its own."""
         await self._store.write(lambda session: self.write(session, space, key, value), lane=_LANE)
 
     def write(self, session: Session, space: str, key: str, value: str) -> None:
@@ -136,17 +140,18 @@ class StoredVault:
         before = self.read(session, space, key) if space in FINDABLE else None
         session.exec(
             upsert(session, VaultRow),
-            params={"space": space, "key": key, "value": self._encrypt(space, key, value)},
+            params={"namespace": space, "key": key, "value": self._encrypt(space, key, value)},
         )
         if before is not None:
             _delete_value(session, self._make_index_space(space, before), key)
         if space in FINDABLE:
             session.exec(
                 upsert(session, VaultRow),
-                params={"space": self._make_index_space(space, value), "key": key, "value": ""},
+                params={"namespace": self._make_index_space(space, value), "key": key, "value": ""},
             )
 
     async def drop(self, space: str, key: str) -> None:
+        """Delete a value, if it exists. Indexed values are deleted only with `delete_key`."""
         assert space not in FINDABLE, "what people have is forgotten with their account"
         await self._store.write(lambda session: _delete_value(session, space, key), lane=_LANE)
 
@@ -154,25 +159,26 @@ class StoredVault:
         """Write the index rows for values that were stored without one."""
         values = await self._store.read(lambda session: _list_items(session, space))
 
-        def hashed() -> list[dict[str, str]]:
-            opened = ((key, self._decrypt(space, key, value)) for key, value in values)
+        def make_rows() -> list[dict[str, str]]:
+            decrypted = ((key, self._decrypt(space, key, value)) for key, value in values)
             return [
-                {"space": self._make_index_space(space, value), "key": key, "value": ""}
-                for key, value in opened
+                {"namespace": self._make_index_space(space, value), "key": key, "value": ""}
+                for key, value in decrypted
             ]
 
-        found = [*await asyncio.to_thread(hashed), {"space": _FOUND, "key": space, "value": ""}]
+        rows = [*await asyncio.to_thread(make_rows), {"namespace": _FOUND, "key": space, "value": ""}]
 
         def write_index(session: Session) -> None:
-            session.exec(upsert(session, VaultRow), params=found)
+            session.exec(upsert(session, VaultRow), params=rows)
 
         await self._store.write(write_index, lane=_LANE)
 
     def _make_index_space(self, space: str, value: str) -> str:
-        """Return the space of a value's index row."""
+        """Return the namespace of a value's index row."""
         assert space in FINDABLE, space
         secret = (self._secret or "").encode()
-        return f"{_FOUND} {space} {hmac.digest(secret, canonical_mailbox(value).encode(), 'sha256').hex()}"
+        digest = hmac.digest(secret, canonical_mailbox(value).encode(), "sha256").hex()
+        return f"{_FOUND} {space} {digest}"
 
     # Encryption
 
@@ -188,17 +194,17 @@ class StoredVault:
         from cryptography.fernet import InvalidToken
 
         try:
-            place = json.loads(self._fernet().decrypt(stored.encode()))
-        except InvalidToken as unread:
+            contents = json.loads(self._fernet().decrypt(stored.encode()))
+        except InvalidToken as error:
             raise UnavailableError(
                 "What the database keeps in secret was written with another CONVENOR_SECRET_KEY, or was changed."
                 " Set the key that it was written with."
-            ) from unread
-        if place[:2] != [space, key]:
+            ) from error
+        if contents[:2] != [space, key]:
             raise UnavailableError(
                 "A secret in the database does not stand where it was put. Restore the last backup."
             )
-        return str(place[2])
+        return str(contents[2])
 
     def _fernet(self) -> Fernet:
         if self._secret is None:

@@ -1,0 +1,1 @@
+"""Groups, with their channels, stakeholder groups, subgroups and glossary."""

@@ -28,7 +28,7 @@ class WordBase(Model):
 class WordRow(WordBase, table=True):
     """A term and its meaning."""
 
-    __tablename__ = "glossary_word"
+    __tablename__ = "glossary_entry"
 
 
 class Word(WordBase, ReadModel):
@@ -38,7 +38,7 @@ class Word(WordBase, ReadModel):
 
 
 WORD = table(WordRow)
-_WORDS = sa.select(WORD, name_column(WORD.c.group_id, WORD.c.author).label("name"))
+_WORDS = sa.select(WORD, name_column(WORD.c.group_id, WORD.c.author).label("author_name"))
 
 
 def as_sought(word: str) -> str:

@@ -12,9 +12,9 @@ from storage.db.upsert import upsert
 
 
 class AskedList(Model, table=True):
-    """The latest request to a mailing list, made by the participant `by`."""
+    """The latest request to a mailing list, made by the participant `requested_by`."""
 
-    __tablename__ = "asked_list"
+    __tablename__ = "mailing_list_request"
 
     address: StoredText = Field(primary_key=True)
     code: StoredText = Field(unique=True)
@@ -30,7 +30,7 @@ ASKED = table(AskedList)
 def ask(session: Session, address: str, code: str, group_id: int, by: int, at: datetime) -> None:
     """Store a request to a mailing list, replacing any earlier one."""
     # Two groups can ask at once, and they share no lock.
-    request = {"address": address, "code": code, "group_id": group_id, "by": by, "at": at}
+    request = {"address": address, "code": code, "group_id": group_id, "requested_by": by, "requested_at": at}
     session.exec(upsert(session, AskedList), params=request)
 
 

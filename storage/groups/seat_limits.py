@@ -16,7 +16,7 @@ from storage.members.voter_history import has_vote
 
 
 class Limit(NamedTuple):
-    """The seat limit of a stakeholder group. `places` is a number ("25") or a share ("40%")."""
+    """The seat limit of a stakeholder group. `value` is a number ("25") or a share ("40%")."""
 
     stakeholder_id: int
     name: str
@@ -64,25 +64,28 @@ def must_have_room(
 ) -> None:
     """Check that no stakeholder group would exceed its limit at a given time.
 
-    `coming` has the current membership, if any, and the new stakeholder group id of each person who is to vote.
+    `newcomers` has the current membership, if any, and the new stakeholder group id of each person who is to vote.
 
     Raises:
         CommandError: One would.
     """
     if not (limited := limits(session, group_id)):
         return
-    taken = _get_occupied(session, group_id, at)
-    before = Counter(taken.values())
-    taken |= {seat.id if seat else -number: to for number, (seat, to) in enumerate(coming, 1)}
-    after = Counter(taken.values())
+    occupied = _get_occupied(session, group_id, at)
+    before = Counter(occupied.values())
+    occupied |= {
+        member.id if member else -number: stakeholder_id
+        for number, (member, stakeholder_id) in enumerate(coming, 1)
+    }
+    after = Counter(occupied.values())
     for limit in limited:
-        wanted, most = after[limit.stakeholder_id], limit.most(len(taken))
-        if wanted > max(most, before[limit.stakeholder_id]):
+        wanted, max_seats = after[limit.stakeholder_id], limit.most(len(occupied))
+        if wanted > max(max_seats, before[limit.stakeholder_id]):
             raise CommandError(
                 Plural(
                     "There is {n} place for {stakeholder}, not {wanted}. A coordinator can add places.",
                     "There are {n} places for {stakeholder}, not {wanted}. A coordinator can add places.",
-                    n=most,
+                    n=max_seats,
                     stakeholder=StakeholderName(limit.name),
                     wanted=wanted,
                 )
@@ -94,34 +97,40 @@ def too_few(
 ) -> Iterator[tuple[list[int], int]]:
     """Yield the candidates' indexes and the free seats of each stakeholder group that cannot seat all of them.
 
-    Candidates who have a seat already are left out. `elected` is the number of seats that the election fills.
+    Candidates who have a seat already are left out. `seats` is the number of seats that the election fills.
     """
-    taken = _get_occupied(session, group_id, at)
-    new = {index: seat.stakeholder_id for index, seat in enumerate(candidates) if seat.id not in taken}
+    occupied = _get_occupied(session, group_id, at)
+    new = {
+        index: member.stakeholder_id for index, member in enumerate(candidates) if member.id not in occupied
+    }
     for limit in limits(session, group_id):
-        theirs = [index for index, to in new.items() if to == limit.stakeholder_id]
-        most = limit.most(len(taken) + min(elected, len(new)))
-        if (room := max(0, most - [*taken.values()].count(limit.stakeholder_id))) < len(theirs):
-            yield theirs, room
+        indexes = [index for index, stakeholder_id in new.items() if stakeholder_id == limit.stakeholder_id]
+        max_seats = limit.most(len(occupied) + min(elected, len(new)))
+        if (free_seats := max(0, max_seats - [*occupied.values()].count(limit.stakeholder_id))) < len(
+            indexes
+        ):
+            yield indexes, free_seats
 
 
 def free(session: Session, group_id: int, at: datetime) -> tuple[LazyText, ...]:
     """Return a sentence about the vacant seats, or nothing if there are none. A share creates no vacancies."""
     limited = [limit for limit in limits(session, group_id) if not limit.is_share]
-    taken = Counter(_get_occupied(session, group_id, at).values()) if limited else Counter()
-    left = {limit.name: n for limit in limited if (n := limit.most(0) - taken[limit.stakeholder_id]) > 0}
-    if not left:
+    occupied = Counter(_get_occupied(session, group_id, at).values()) if limited else Counter()
+    vacancies = {
+        limit.name: n for limit in limited if (n := limit.most(0) - occupied[limit.stakeholder_id]) > 0
+    }
+    if not vacancies:
         return ()
-    if len(left) == 1:
-        ((name, number),) = left.items()
+    if len(vacancies) == 1:
+        ((name, number),) = vacancies.items()
         if number == 1:
             return (Text("One place is free: {where}.", where=StakeholderName(name)),)
         where = join_and(StakeholderName(name))
     else:
         where = join_and(
-            *(Text("{answer} {n}", answer=StakeholderName(name), n=n) for name, n in left.items())
+            *(Text("{answer} {n}", answer=StakeholderName(name), n=n) for name, n in vacancies.items())
         )
     text = Plural(
-        "{n} place is free: {where}.", "{n} places are free: {where}.", n=sum(left.values()), where=where
+        "{n} place is free: {where}.", "{n} places are free: {where}.", n=sum(vacancies.values()), where=where
     )
     return (text,)

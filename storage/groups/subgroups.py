@@ -16,7 +16,7 @@ from bot.models.members import Group, GroupStatus
 from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum, table
 from storage.db.session import Session
 from storage.groups.tables import GROUP, IS_COORDINATOR, MEMBERSHIP
-from storage.members.people import GROUP_COLUMNS, as_group
+from storage.members.people import GROUP_COLUMNS
 
 
 class ParentLinkStatus(StrEnum):
@@ -29,7 +29,7 @@ class ParentLinkStatus(StrEnum):
 
 
 class LinkBase(Model):
-    """The columns of a link from the subgroup `group_id` to the parent group `larger_id`."""
+    """The columns of a link from the subgroup `group_id` to the parent group `parent_id`."""
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     larger_id: int = Field(foreign_key="group.id", primary_key=True, index=True)
@@ -46,7 +46,7 @@ class LinkBase(Model):
 class LinkRow(LinkBase, table=True):
     """A proposed, current or former link."""
 
-    __tablename__ = "family_link"
+    __tablename__ = "parent_link"
 
 
 class ParentLink(LinkBase, ReadModel):
@@ -58,7 +58,7 @@ class ParentLink(LinkBase, ReadModel):
 
     @property
     def key(self) -> str:
-        """The identifier used in buttons and timers."""
+        """The identifier used in buttons and jobs."""
         return f"{self.group_id}/{self.larger_id}"
 
     def other(self, group_id: int) -> int:
@@ -88,9 +88,9 @@ class OtherGroup:
 
 
 LINK = table(LinkRow)
-_PART, _LARGER = GROUP.alias("part"), GROUP.alias("larger")
+_PART, _LARGER = GROUP.alias("subgroup"), GROUP.alias("parent")
 _LINKS = (
-    sa.select(LINK, _PART.c.name.label("part"), _LARGER.c.name.label("larger"), _LARGER.c.zone)
+    sa.select(LINK, _PART.c.name.label("subgroup_name"), _LARGER.c.name.label("parent_name"), _LARGER.c.zone)
     .join(_PART, _PART.c.id == LINK.c.group_id)
     .join(_LARGER, _LARGER.c.id == LINK.c.larger_id)
     .where(_PART.c.stage != GroupStatus.CLOSED, _LARGER.c.stage != GroupStatus.CLOSED)
@@ -103,7 +103,7 @@ _coordinated = sa.select(MEMBERSHIP.c.id).where(
 WAITING = tuple(
     _coordinated.join(LINK, end == MEMBERSHIP.c.group_id) for end in (LINK.c.group_id, LINK.c.larger_id)
 )
-"""For `hooks.inbox`."""
+"""The inbox queries for links of the groups that the person coordinates."""
 
 
 def propose(session: Session, part_id: int, larger_id: int, until: datetime | None, now: datetime) -> LinkRow:
@@ -183,4 +183,4 @@ def list_related_groups(session: Session, group_id: int) -> list[Group]:
     ids = [*parents, *session.exec(subgroups)]
     is_related = GROUP.c.id.in_(ids), GROUP.c.id != group_id, GROUP.c.stage != GroupStatus.CLOSED
     query = sa.select(*GROUP_COLUMNS).where(*is_related).order_by(GROUP.c.folded, GROUP.c.id)
-    return [as_group(*row) for row in session.exec(query).all()]
+    return [Group(*row) for row in session.exec(query).all()]

@@ -1,0 +1,1 @@
+"""API tokens, webhooks and other recipients outside a group."""

@@ -54,7 +54,7 @@ class _Source(NamedTuple):
     condition: sa.ColumnElement[bool]
 
 
-# With `like()`, SQLite would compile the whole statement of `Overview.sought` again for each execution.
+# With `like()`, SQLite would compile the combined inbox queries again for each execution.
 _IS_MAILING_LIST = CHANNEL.c.channel.startswith(f"{WEB_PREFIX}/") & CHANNEL.c.channel.contains("@")
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
@@ -64,7 +64,7 @@ _SOURCES: Final = {
 OF_COORDINATORS = tuple(
     in_own_groups(source.table, IS_COORDINATOR, source.condition) for source in _SOURCES.values()
 )
-"""For `hooks.inbox`."""
+"""The inbox queries for recipients of the groups that the person coordinates."""
 
 
 def list_of_group(session: Session, group_id: int) -> list[Recipient]:

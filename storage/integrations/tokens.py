@@ -27,9 +27,9 @@ class TokenScope(StrEnum):
 
 
 class Token(Model, table=True):
-    """An API token, created at `at`."""
+    """An API token."""
 
-    __tablename__ = "token"
+    __tablename__ = "api_token"
 
     key: str = Field(primary_key=True)
     account: str = personal_column(Text("tokens for other tools"), index=True)

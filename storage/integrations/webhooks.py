@@ -14,7 +14,7 @@ from storage.engine.outbox import IS_UNSENT, OutboxRow, OutboxState
 from storage.groups.tables import IS_COORDINATOR, in_own_groups
 
 COMPARE: Final = "webhook compare"
-"""The kind of timer that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
+"""The kind of job that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
 FAILING_FROM: Final = 6
 """A webhook counts as failing after this many attempts at one message, which take about 20 minutes."""
 
@@ -41,7 +41,7 @@ class Webhook(Model, table=True):
 class Heard(Model, table=True):
     """The state of a decision when its latest event was queued for a webhook."""
 
-    __tablename__ = "webhook_heard"
+    __tablename__ = "sent_decision"
 
     webhook_key: StoredText = Field(foreign_key="webhook.key", primary_key=True)
     decision: StoredText = Field(primary_key=True)
@@ -53,7 +53,7 @@ class Heard(Model, table=True):
 
 WEBHOOK, HEARD = table(Webhook), table(Heard)
 OF_COORDINATORS = in_own_groups(WEBHOOK, IS_COORDINATOR)
-"""For `hooks.inbox`."""
+"""The inbox query for webhooks of the groups that the person coordinates."""
 
 
 def remove(session: Session, webhook: Webhook) -> None:
@@ -105,8 +105,8 @@ class Backlog(NamedTuple):
 def backlog(session: Session, address: str) -> Backlog:
     """Summarise the messages that have not reached a webhook."""
     query = select(func.count(), func.max(OutboxRow.tries), func.max(OutboxRow.trouble))
-    waiting, tries, trouble = session.exec(query.where(OutboxRow.address == address, IS_UNSENT)).one()
-    return Backlog(waiting, bool(trouble) or (tries or 0) >= FAILING_FROM, trouble or "")
+    undelivered, attempts, failure = session.exec(query.where(OutboxRow.address == address, IS_UNSENT)).one()
+    return Backlog(undelivered, bool(failure) or (attempts or 0) >= FAILING_FROM, failure or "")
 
 
 def send_again(session: Session, address: str, at: datetime) -> None:
@@ -117,7 +117,9 @@ def send_again(session: Session, address: str, at: datetime) -> None:
         col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.PARKED)),
     )
     session.exec(
-        update(OutboxRow).where(*unsent).values(state=OutboxState.PENDING, not_before=at, tries=0, trouble="")
+        update(OutboxRow)
+        .where(*unsent)
+        .values(state=OutboxState.PENDING, not_before=at, attempts=0, failure="")
     )
 
 

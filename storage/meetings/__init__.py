@@ -1,0 +1,1 @@
+"""Meetings, with their agendas, attendance, speaker queues and minutes."""

@@ -18,7 +18,7 @@ class TopicBase(Model):
     """The columns of an agenda item.
 
     An item that a member added has its text in the audit entry `text_seq`. An item that was generated when the
-    meeting began has a `title`, and the short ids of what it concerns in `about`, separated by spaces. "Any other
+    meeting began has a `title`, and the short ids of what it concerns in `short_ids`, separated by spaces. "Any other
     business" has neither.
     """
 
@@ -40,7 +40,7 @@ class TopicBase(Model):
 class TopicRow(TopicBase, table=True):
     """An agenda item."""
 
-    __tablename__ = "topic"
+    __tablename__ = "agenda_item"
 
 
 class AgendaItem(TopicBase, ReadModel):
@@ -83,10 +83,10 @@ def list_for_meeting(session: Session, meeting_id: int) -> list[AgendaItem]:
 
 def left_over(session: Session, group_id: int) -> list[AgendaItem]:
     """List up to 50 items that members added to ended or cancelled meetings and that were never taken up."""
-    over = MEETING.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
-    waits = TOPIC.c.group_id == group_id, TOPIC.c.raised_by != 0, TOPIC.c.taken_at.is_(None)
+    has_ended = MEETING.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
+    is_untaken = TOPIC.c.group_id == group_id, TOPIC.c.raised_by != 0, TOPIC.c.taken_at.is_(None)
     query = _TOPICS.join(MEETING, MEETING.c.id == TOPIC.c.meeting_id)
-    statement = query.where(*waits, over).order_by(TOPIC.c.id).limit(50)
+    statement = query.where(*is_untaken, has_ended).order_by(TOPIC.c.id).limit(50)
     return [AgendaItem.model_validate(row) for row in session.exec(statement).all()]
 
 
@@ -102,7 +102,7 @@ class MinuteNote(NamedTuple):
 
 
 def notes(session: Session, group_id: int, about: str, kind: str) -> list[MinuteNote]:
-    """List the notes of one kind on the meeting with the short id `about`, oldest first."""
+    """List the notes of one kind on the meeting with the short id `short_id`, oldest first."""
     texts = (
         name_column(ENTRY.c.group_id, ENTRY.c.by),
         personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, "text"),

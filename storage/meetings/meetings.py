@@ -63,12 +63,10 @@ class Meeting(Model, table=True):
     number: int
     state: MeetingStatus = enum(MeetingStatus, default=MeetingStatus.PLANNED)
     about: StoredText
-    """The title, which may be empty."""
     link: StoredText
     """A link or a room, which may be empty. Only members see it."""
     starts_at: datetime = datetime_column()
     lasts: int
-    """The planned duration in minutes."""
     rhythm: StoredText
     """The recurrence rule, or empty for a single meeting."""
     anchor: datetime = datetime_column()
@@ -117,10 +115,9 @@ class MeetingSnapshot(Model):
 class TimeSearch(Model, table=True):
     """The details of a meeting whose time is being chosen by a poll."""
 
-    __tablename__ = "time_search"
+    __tablename__ = "scheduling_poll"
 
     poll: StoredText = Field(primary_key=True)
-    """The key of the poll."""
     group_id: int = Field(foreign_key="group.id")
     about: StoredText
     link: StoredText
@@ -138,7 +135,7 @@ class OwnMeeting(NamedTuple):
 class PresenceRow(Model, table=True):
     """A participant's reply to the invitation to a meeting, and their attendance."""
 
-    __tablename__ = "presence"
+    __tablename__ = "attendance"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
     participant: int = personal_column(Text("meetings to which you came"), kept=True, primary_key=True)
@@ -159,7 +156,6 @@ class Attendance(ReadModel):
     here_at: datetime | None
     said_by: int
     named_by: str
-    """The name of the participant `said_by`."""
     is_guest: bool
 
 
@@ -167,9 +163,9 @@ MEETING, PRESENCE = table(Meeting), table(PresenceRow)
 _HAS_NOT_BEGUN = MEETING.c.state.in_([MeetingStatus.PLANNED, MeetingStatus.CANCELLED])
 _IS_RUNNING = MEETING.c.state == MeetingStatus.RUNNING
 IS_COMING = in_own_groups(MEETING, _HAS_NOT_BEGUN)
-"""For `hooks.inbox`."""
+"""The inbox query for meetings that have not begun in the person's groups."""
 RUNS = in_own_groups(MEETING, _IS_RUNNING)
-"""For `hooks.inbox`."""
+"""The inbox query for running meetings in the person's groups."""
 
 
 def by_number(session: Session, group_id: int, number: int) -> Meeting | None:
@@ -278,9 +274,9 @@ def refresh_card(session: Session, meeting: Meeting) -> None:
 
 
 def forget_answers(session: Session, meeting_id: int, but: str) -> None:
-    """Clear the replies other than `but`, so that their authors are told of a change."""
+    """Clear the replies other than `kept_rsvp`, so that their authors are told of a change."""
     others = col(PresenceRow.meeting_id) == meeting_id, col(PresenceRow.answer) != but
-    session.exec(sa.update(PresenceRow).where(*others).values(answer=""))
+    session.exec(sa.update(PresenceRow).where(*others).values(rsvp=""))
 
 
 def forget_presence(session: Session, meeting_id: int) -> None:
@@ -294,13 +290,15 @@ def expect_all(session: Session, group_id: int, meeting_id: int) -> None:
     missing = sa.select(sa.literal(meeting_id), MEMBERSHIP.c.number, sa.literal("")).where(
         MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.number.not_in(replied)
     )
-    session.exec(sa.insert(PRESENCE).from_select(["meeting_id", "participant", "answer"], missing))
+    session.exec(sa.insert(PRESENCE).from_select(["meeting_id", "participant", "rsvp"], missing))
 
 
 def who_has_to_hear(session: Session, group_id: int, meeting_id: int) -> list[int]:
     """List the person ids of the members who have not replied since the meeting changed."""
-    seat = (MEMBERSHIP.c.group_id == group_id) & (MEMBERSHIP.c.number == PRESENCE.c.participant) & IS_CURRENT
-    query = sa.select(MEMBERSHIP.c.person_id).join_from(PRESENCE, MEMBERSHIP, seat)
+    is_member = (
+        (MEMBERSHIP.c.group_id == group_id) & (MEMBERSHIP.c.number == PRESENCE.c.participant) & IS_CURRENT
+    )
+    query = sa.select(MEMBERSHIP.c.person_id).join_from(PRESENCE, MEMBERSHIP, is_member)
     return list(session.scalars(query.where(PRESENCE.c.meeting_id == meeting_id, PRESENCE.c.answer == "")))
 
 
@@ -310,7 +308,7 @@ def answers(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     return [(participant, reply) for participant, reply in session.exec(query).all()]
 
 
-_MARKED_BY = MEMBERSHIP.alias("marked_by")
+_MARKED_BY = MEMBERSHIP.alias("marker")
 _PRESENCE_AT = (
     sa.select(
         PRESENCE.c.participant,
@@ -319,7 +317,7 @@ _PRESENCE_AT = (
         PRESENCE.c.answer,
         PRESENCE.c.here_at,
         PRESENCE.c.said_by,
-        sa.func.coalesce(_MARKED_BY.c.name, "").label("named_by"),
+        sa.func.coalesce(_MARKED_BY.c.name, "").label("marked_by_name"),
         (MEMBERSHIP.c.arrival == JoinMethod.GUEST.value).label("is_guest"),
     )
     .join_from(PRESENCE, MEETING, MEETING.c.id == PRESENCE.c.meeting_id)
@@ -351,9 +349,9 @@ def answer(
         params={
             "meeting_id": meeting.id,
             "participant": participant,
-            "answer": said,
-            "here_at": here_at,
-            "said_by": said_by,
+            "rsvp": said,
+            "arrived_at": here_at,
+            "marked_by": said_by,
         },
     )
     refresh_card(session, meeting)
@@ -361,11 +359,13 @@ def answer(
 
 def visitor(session: Session, group_id: int, name: str) -> int | None:
     """Return the number of a guest without an account who attended before, by normalized name, or None."""
-    was_there = sa.exists().where(
+    has_attended = sa.exists().where(
         PRESENCE.c.participant == MEMBERSHIP.c.number,
         PRESENCE.c.meeting_id == MEETING.c.id,
         MEETING.c.group_id == MEMBERSHIP.c.group_id,
     )
     named = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.folded == name, ~IS_CURRENT, ~HAS_ACCOUNT
-    query = sa.select(MEMBERSHIP.c.number).where(*named, was_there).order_by(MEMBERSHIP.c.id.desc()).limit(1)
+    query = (
+        sa.select(MEMBERSHIP.c.number).where(*named, has_attended).order_by(MEMBERSHIP.c.id.desc()).limit(1)
+    )
     return session.scalars(query).first()

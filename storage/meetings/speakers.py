@@ -80,5 +80,5 @@ def counts(session: Session, group_id: int, since: datetime, until: datetime) ->
 
 def forget_waiting(session: Session, meeting_id: int) -> None:
     """Empty a meeting's speaker queue."""
-    waiting = col(SpeechRow.meeting_id) == meeting_id, col(SpeechRow.turn) == 0
-    session.exec(sa.delete(SpeechRow).where(*waiting))
+    queued = col(SpeechRow.meeting_id) == meeting_id, col(SpeechRow.turn) == 0
+    session.exec(sa.delete(SpeechRow).where(*queued))

@@ -1,0 +1,1 @@
+"""People and their memberships, offices, alternates and platform roles."""

@@ -17,16 +17,18 @@ from storage.groups.tables import MEMBERSHIP
 
 
 class AlternateRow(Model, table=True):
-    """A request from the member `seat_id` to the member `alternate_id` to be their alternate.
+    """A request from the member `membership_id` to the member `alternate_id` to be their alternate.
 
     A member has one alternate at a time, and is the alternate of at most one member.
     """
 
     __tablename__ = "alternate"
     __table_args__ = (
-        sa.Index("ix_alternate_of", "seat_id", unique=True, sqlite_where=sa.text("ended_at IS NULL")),
         sa.Index(
-            "ix_alternate_as",
+            "ix_alternate_member", "membership_id", unique=True, sqlite_where=sa.text("ended_at IS NULL")
+        ),
+        sa.Index(
+            "ix_alternate_accepted",
             "alternate_id",
             unique=True,
             sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
@@ -34,8 +36,8 @@ class AlternateRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    seat_id: int = personal_column(Text("substitutes"), kept=True, foreign_key="seat.id")
-    alternate_id: int = personal_column(kept=True, foreign_key="seat.id", index=True)
+    seat_id: int = personal_column(Text("substitutes"), kept=True, foreign_key="membership.id")
+    alternate_id: int = personal_column(kept=True, foreign_key="membership.id", index=True)
     asked_at: datetime = datetime_column()
     accepted_at: datetime | None = datetime_column(default=None, nullable=True)
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -46,7 +48,7 @@ ALTERNATE = table(AlternateRow)
 
 @frozen
 class Alternate:
-    """A requested or accepted alternate, with both names. It is `stale` if either membership has ended."""
+    """A requested or accepted alternate, with both names. It is `is_stale` if either membership has ended."""
 
     id: int
     group_id: int
@@ -114,7 +116,7 @@ WAITING = (
         ALTERNATE.c.ended_at.is_(None),
     )
 )
-"""For `hooks.inbox`."""
+"""The inbox query for requests that the person has not answered."""
 
 
 def ask(session: Session, seat_id: int, alternate_id: int, at: datetime) -> None:

@@ -22,14 +22,17 @@ class DisqualificationRow(Model, table=True):
 
     id: int | None = Field(default=None, primary_key=True)
     seat_id: int = personal_column(
-        Text("offices that only a vote can give back to you"), kept=True, foreign_key="seat.id", index=True
+        Text("offices that only a vote can give back to you"),
+        kept=True,
+        foreign_key="membership.id",
+        index=True,
     )
     role: Role = enum(Role)
     until: datetime = datetime_column()
 
 
 DISQUALIFICATION = table(DisqualificationRow)
-_OWN = MEMBERSHIP.alias("own_seat")
+_OWN = MEMBERSHIP.alias("own_membership")
 
 
 def _select_seats(group_id: object, person_id: object) -> sa.Select[int]:
@@ -38,7 +41,7 @@ def _select_seats(group_id: object, person_id: object) -> sa.Select[int]:
 
 
 def is_disqualified(now: datetime) -> sa.Exists:
-    """Return the condition that the holder of a `SEAT` row is disqualified from any office."""
+    """Return the condition that the holder of a `MEMBERSHIP` row is disqualified from any office."""
     own = DISQUALIFICATION.c.seat_id.in_(_select_seats(MEMBERSHIP.c.group_id, MEMBERSHIP.c.person_id))
     return sa.exists().where(own, DISQUALIFICATION.c.until > now)
 
@@ -62,9 +65,9 @@ def find_end(session: Session, group_id: int, person_id: int, role: Role, now: d
 
 def find_end_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
     """Return until when any erased member of a group is disqualified from a role, or None if none is."""
-    seats = sa.select(MEMBERSHIP.c.id).join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
+    members = sa.select(MEMBERSHIP.c.id).join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
     erased = col(DisqualificationRow.seat_id).in_(
-        seats.where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
+        members.where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
     )
     return _find_latest(session, erased, role, now)
 

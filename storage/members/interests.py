@@ -24,7 +24,7 @@ from storage.polls.polls import POLL, QUESTION
 class StatementRow(Model, table=True):
     """Marks the audit entry `seq` as a participant's statement about a poll, or in general if `poll_id` is None."""
 
-    __tablename__ = "statement"
+    __tablename__ = "interest_statement"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     seq: int = Field(primary_key=True)
@@ -35,7 +35,7 @@ class StatementRow(Model, table=True):
 class HandoverRow(Model, table=True):
     """The reassignment of a poll from one facilitator to another."""
 
-    __tablename__ = "handover"
+    __tablename__ = "poll_reassignment"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     seq: int = Field(primary_key=True)
@@ -135,7 +135,7 @@ def declared_parts(session: Session, whole_id: int, participant: int) -> list[st
 
 
 OF_OPEN_POLLS = in_own_groups(POLL, POLL.c.ended_at.is_(None), _IS_CONFLICTED)
-"""For `hooks.inbox`."""
+"""The inbox query for unfinished polls in which the person has declared an interest."""
 
 
 # Reassigned polls

@@ -16,7 +16,7 @@ WAS_ASKED = (MEMBERSHIP.c.arrival == JoinMethod.INVITED) & ~_WAITS & _HAS_ADDRES
 
 
 class Asked(NamedTuple):
-    """How many `people` were invited, how many of them accepted (`came`), and how many were added `lately`."""
+    """The numbers of invitations that were sent, accepted, and added recently."""
 
     people: int
     came: int
@@ -24,9 +24,11 @@ class Asked(NamedTuple):
 
 
 def asked(session: Session, group_id: int, lately_from: datetime) -> Asked:
-    """Count a group's sent invitations. Those added after `lately_from` count as recent."""
-    some = (sa.func.count(sa.case((each, 1))) for each in (HAS_COME, MEMBERSHIP.c.since > lately_from))
-    query = sa.select(sa.func.count(), *some).select_from(MEMBERSHIP)
+    """Count a group's sent invitations. Those added after `recent_since` count as recent."""
+    counts = (
+        sa.func.count(sa.case((condition, 1))) for condition in (HAS_COME, MEMBERSHIP.c.since > lately_from)
+    )
+    query = sa.select(sa.func.count(), *counts).select_from(MEMBERSHIP)
     statement = query.where(MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP), WAS_ASKED)
     return Asked(*session.exec(statement).one())
 

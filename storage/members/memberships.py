@@ -57,10 +57,10 @@ class AbsenceRow(Model, table=True):
     """A period for which a member has said that they are away. Those of one membership never overlap."""
 
     __tablename__ = "absence"
-    __table_args__ = (sa.Index("ix_absence_end", "seat_id", "until"),)
+    __table_args__ = (sa.Index("ix_absence_end", "membership_id", "ends_at"),)
 
     id: int = Field(default=None, primary_key=True)
-    seat_id: int = personal_column(Text("absences"), foreign_key="seat.id")
+    seat_id: int = personal_column(Text("absences"), foreign_key="membership.id")
     since: datetime = datetime_column()
     until: datetime = datetime_column()
 
@@ -107,7 +107,7 @@ class Member(Membership):
 
     @property
     def acts_as(self) -> Role:
-        """The higher of their own and their temporary role, or observer while they are pending or gone."""
+        """The higher of their own and their temporary role, or observer while they are pending or deactivated."""
         is_active = is_active_member(self.pending, self.gone_at is not None)
         return higher(self.role, self.lent) if is_active else Role.OBSERVER
 
@@ -121,17 +121,24 @@ class Member(Membership):
         return (("group", str(self.group_id)), ("who", f"#{self.number}"))
 
 
-_ASKED = STAKEHOLDER.alias("asked")
+_ASKED = STAKEHOLDER.alias("requested")
 _MEMBERS = (
     sa.select(
         *SEAT_COLUMNS,
         *MEMBERSHIP.c["group_id", "person_id", "name", "stakeholder_id", "region", "affiliation", "pending"],
-        *MEMBERSHIP.c["moved_at", "since", "until", "removed", "asked_role", "asked_id"],
+        *MEMBERSHIP.c[
+            "stakeholder_changed_at",
+            "joined_at",
+            "ended_at",
+            "removed",
+            "requested_role",
+            "requested_stakeholder_id",
+        ],
         sa.func.coalesce(_ASKED.c.name, ""),
-        *MEMBERSHIP.c["answered_at", "arrival", "namesake"],
+        *MEMBERSHIP.c["reviewed_at", "join_method", "namesake_number"],
         ~HAS_COME,
-        *MEMBERSHIP.c["invitation", "gone_at", "lost_role", "by_mail"],
-        *MEMBERSHIP.c["term_until", "terms", "mandate_poll_id", "mapped_role"],
+        *MEMBERSHIP.c["invitation", "deactivated_at", "lost_role", "started_by_email"],
+        *MEMBERSHIP.c["term_ends_at", "term_count", "mandate_poll_id", "mapped_role"],
     )
     .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     .outerjoin(_ASKED, _ASKED.c.id == MEMBERSHIP.c.asked_id)
@@ -145,7 +152,7 @@ def _list_members(session: Session, query: sa.Select[*tuple[Any, ...]], **params
 
 
 def _needs_decision(seat: sa.FromClause) -> sa.ColumnElement[bool]:
-    return seat.c.pending | (seat.c.asked_role != "") | (seat.c.namesake != 0)
+    return seat.c.pending | (seat.c.requested_role != "") | (seat.c.namesake_number != 0)
 
 
 # Expressions for other queries
@@ -154,7 +161,7 @@ _NEWEST = MEMBERSHIP.alias()
 
 
 def seat_of(group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]) -> sa.ScalarSelect[int]:
-    """Return a subquery for the id of a participant's newest membership, to join with `SEAT.c.id`.
+    """Return a subquery for the id of a participant's newest membership, to join with `MEMBERSHIP.c.id`.
 
     It uses the index on numbers. With a join on group and number, SQLite reads the whole group for each row.
     """
@@ -179,7 +186,7 @@ def name_column(group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]
 # Single memberships. Many commands look one up, so these statements are built once.
 
 _IN_GROUP = _MEMBERS.where(MEMBERSHIP.c.group_id == sa.bindparam("group_id"))
-_BY_ID = _MEMBERS.where(MEMBERSHIP.c.id == sa.bindparam("seat_id"))
+_BY_ID = _MEMBERS.where(MEMBERSHIP.c.id == sa.bindparam("membership_id"))
 _CURRENT_BY_NUMBER = _IN_GROUP.where(MEMBERSHIP.c.number == sa.bindparam("number"), IS_CURRENT)
 _NEWEST_BY_NUMBER = (
     _IN_GROUP.where(MEMBERSHIP.c.number == sa.bindparam("number")).order_by(MEMBERSHIP.c.id.desc()).limit(1)
@@ -205,7 +212,7 @@ def _find_member(session: Session, query: sa.Executable, params: dict[str, int])
 
 def find_member(session: Session, seat_id: int) -> Member | None:
     """Return the membership with this id, even if it has ended."""
-    return _find_member(session, _BY_ID, {"seat_id": seat_id})
+    return _find_member(session, _BY_ID, {"membership_id": seat_id})
 
 
 def find_by_number(session: Session, group_id: int, number: int) -> Member | None:
@@ -256,13 +263,13 @@ def with_mark(session: Session, group_id: int, mark: str) -> list[Member]:
 
 
 def speaking_for(session: Session, group_id: int, stakeholder_id: int) -> list[Member]:
-    """List the present members of a stakeholder group."""
+    """List the active members of a stakeholder group."""
     query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.stakeholder_id == stakeholder_id)
     return _list_members(session, query.where(BY_PERSON, IS_ACTIVE).order_by(*_LIST_ORDER))
 
 
 def names(session: Session, group_id: int) -> list[tuple[int, str]]:
-    """List the person id and normalised name of each current member. This is much faster than `sitting`."""
+    """List the person id and normalised name of each current member. This is much faster than `list_current`."""
     query = select(MembershipRow.person_id, MembershipRow.folded).where(
         MembershipRow.group_id == group_id, is_sitting(MEMBERSHIP)
     )
@@ -292,8 +299,10 @@ def is_last_coordinator(session: Session, seat: Member) -> bool:
 
 
 def in_role(session: Session, group_id: int, least: Role) -> list[str]:
-    """List the names of the facilitators and coordinators whose role is `least` or higher."""
-    return [seat.name for seat in list_facilitators(session, group_id) if seat.acts_as.rank >= least.rank]
+    """List the names of the facilitators and coordinators whose role is `min_role` or higher."""
+    return [
+        member.name for member in list_facilitators(session, group_id) if member.acts_as.rank >= least.rank
+    ]
 
 
 _WITH_TERM = _IN_GROUP.where(is_sitting(MEMBERSHIP), MEMBERSHIP.c.term_until.is_not(None)).order_by(
@@ -307,7 +316,7 @@ def with_term(session: Session, group_id: int) -> list[Member]:
 
 
 def count_members(session: Session, group_id: int) -> int:
-    """Count a group's present members, including observers and expected ones."""
+    """Count a group's active members, including observers and expected ones."""
     return session.exec(select(func.count()).where(MembershipRow.group_id == group_id, IS_ACTIVE)).one()
 
 
@@ -331,7 +340,7 @@ def has_accepted(session: Session, group_id: int) -> bool:
 
 _IS_CONFUSABLE = (
     MEMBERSHIP.c.group_id == sa.bindparam("group_id"),
-    MEMBERSHIP.c.likeness == sa.bindparam("likeness"),
+    MEMBERSHIP.c.likeness == sa.bindparam("name_skeleton"),
 )
 _EXPECTED_NAMESAKES = select(MembershipRow.number).where(*_IS_CONFUSABLE, IS_CURRENT, ~HAS_COME)
 
@@ -339,7 +348,7 @@ _EXPECTED_NAMESAKES = select(MembershipRow.number).where(*_IS_CONFUSABLE, IS_CUR
 def namesake(session: Session, group_id: int, name: str) -> int:
     """Return the number of the expected participant with a confusable name, or 0 unless there is exactly one."""
     numbers = session.exec(
-        _EXPECTED_NAMESAKES, params={"group_id": group_id, "likeness": confusable_skeleton(name)}
+        _EXPECTED_NAMESAKES, params={"group_id": group_id, "name_skeleton": confusable_skeleton(name)}
     ).all()
     return numbers[0] if len(numbers) == 1 else 0
 
@@ -390,10 +399,10 @@ _HAS_NEWS = (
     IS_CURRENT & ((MEMBERSHIP.c.added_by != 0) | MEMBERSHIP.c.answered_at.is_not(None))
 ) | MEMBERSHIP.c.removed
 TOLD = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.person_id == sa.bindparam("person"), _HAS_NEWS)
-"""For `hooks.inbox`: the person's memberships that others have changed."""
+"""The inbox query for the person's memberships that others have changed."""
 _OTHER = MEMBERSHIP.alias("other")
 PENDING = in_own_groups(_OTHER, IS_COORDINATOR, _needs_decision(_OTHER), is_sitting(_OTHER))
-"""For `hooks.inbox`: memberships that need a decision from the person as a coordinator."""
+"""The inbox query for memberships that need a decision from the person as a coordinator."""
 
 
 _IS_RECENT = (
@@ -439,7 +448,7 @@ def own_name(session: Session, group_id: int, person_id: int, number: int, name:
     has_role = not _ROLE_NAMES.isdisjoint(
         normalize_name(re.sub(r"\W", " ", " ".join(in_brackets(name)))).split()
     )
-    params = {"group_id": group_id, "likeness": confusable_skeleton(name), "person_id": person_id}
+    params = {"group_id": group_id, "name_skeleton": confusable_skeleton(name), "person_id": person_id}
     other = session.exec(_OTHER_NAMESAKE, params=params).first()
     return f"{name} {number}" if other is not None or (has_role and number != 1) else name
 
@@ -447,13 +456,13 @@ def own_name(session: Session, group_id: int, person_id: int, number: int, name:
 def _make_row(
     session: Session, group_id: int, person_id: int, number: int, name: str, now: datetime
 ) -> MembershipRow:
-    shown = own_name(session, group_id, person_id, number, name)
+    display_name = own_name(session, group_id, person_id, number, name)
     return MembershipRow(
         group_id=group_id,
         person_id=person_id,
         number=number,
-        name=shown,
-        folded=normalize_name(shown),
+        name=display_name,
+        folded=normalize_name(display_name),
         likeness=confusable_skeleton(name),
         since=now,
         held_since=now,
@@ -480,7 +489,7 @@ def add_membership(
     region: str = "",
     affiliation: str = "",
 ) -> int:
-    """Add a membership that begins at a given time, and return its id. Only `storage.members.offices` gives an office."""
+    """Add a membership that begins now, and return its id. Only `storage.members.offices` gives an office."""
     row = _make_row(session, group_id, person_id, number, name, at)
     row.role, row.arrival, row.invitation, row.pending = role, arrival, invitation, pending
     row.added_by, row.held_by, row.namesake = added_by, held_by, namesake
@@ -503,7 +512,8 @@ def add_guest(session: Session, group_id: int, person_id: int, name: str, at: da
 def get_row(session: Session, seat_id: int) -> MembershipRow:
     """Return a membership's row, freshly read, to assign its attributes. A `Member` keeps the old values.
 
-    Use `edit_voter` to change the stakeholder group, affiliation or approval, and `storage.members.offices` for an office.
+    Use `edit_voter` to change the stakeholder group, affiliation or approval, and `storage.members.offices` for
+    an office.
     """
     return session.get_one(MembershipRow, seat_id, populate_existing=True)
 
@@ -522,16 +532,18 @@ def note_namesakes(session: Session, group_id: int, name: str, number: int, at: 
     """Flag the pending and new members whose name is confusable with that of a newly listed participant."""
     is_alike = MEMBERSHIP.c.likeness == confusable_skeleton(name), MEMBERSHIP.c.number != number, IS_CURRENT
     is_unverified = MEMBERSHIP.c.pending | is_new(at - NEW_MEMBER_PERIOD)
-    session.exec(_update_group(group_id).where(*is_alike, is_unverified).values(namesake=number))
+    session.exec(_update_group(group_id).where(*is_alike, is_unverified).values(namesake_number=number))
 
 
 def give_other_role(session: Session, group_id: int, old: str, new: str) -> None:
     """Make the memberships that depend on one platform role depend on another."""
-    session.exec(_update_group(group_id).where(col(MembershipRow.held_by) == old).values(held_by=new))
+    session.exec(
+        _update_group(group_id).where(col(MembershipRow.held_by) == old).values(platform_role_id=new)
+    )
 
 
 def rename(session: Session, account: AccountRef, person_id: int, was: str, name: str) -> None:
-    """Rename a person, and their memberships that use the old name `was`. A linked account renames nothing."""
+    """Rename a person, and their memberships that use the old name `old_name`. A linked account renames nothing."""
     if linking.link_of(session, account) is not None:
         return
     people.rename(session, person_id, was, name)
@@ -542,19 +554,19 @@ def rename(session: Session, account: AccountRef, person_id: int, was: str, name
 
 def set_name(session: Session, seat_id: int, group_id: int, person_id: int, number: int, name: str) -> None:
     """Change the name of one membership."""
-    shown = own_name(session, group_id, person_id, number, name)
+    display_name = own_name(session, group_id, person_id, number, name)
     row = get_row(session, seat_id)
-    row.name, row.folded, row.likeness = shown, normalize_name(shown), confusable_skeleton(name)
+    row.name, row.folded, row.likeness = display_name, normalize_name(display_name), confusable_skeleton(name)
 
 
 def let_in(session: Session, seat: Member, arrival: JoinMethod, at: datetime) -> None:
     """Approve a pending member. Their name is checked again, because others may have joined meanwhile."""
     name = seat.name.removesuffix(f" {seat.number}")
-    shown = own_name(session, seat.group_id, seat.person_id, seat.number, name)
+    display_name = own_name(session, seat.group_id, seat.person_id, seat.number, name)
     row = edit_voter(session, seat.id, at)
     row.pending, row.namesake = False, 0
     row.arrival, row.since, row.answered_at = arrival, at, at
-    row.name, row.folded = shown, normalize_name(shown)
+    row.name, row.folded = display_name, normalize_name(display_name)
     take_back(session, seat.group_id, seat.number)
 
 
@@ -595,7 +607,9 @@ def come(session: Session, seat: Member, at: datetime) -> None:
     row = get_row(session, seat.id)
     row.answered_at, row.invitation = at, InvitationStatus.NONE
     session.exec(
-        _update_group(seat.group_id).where(col(MembershipRow.namesake) == seat.number).values(namesake=0)
+        _update_group(seat.group_id)
+        .where(col(MembershipRow.namesake) == seat.number)
+        .values(namesake_number=0)
     )
 
 
@@ -616,12 +630,12 @@ def away_now(session: Session, group_id: int, at: datetime) -> dict[int, datetim
     """Return the end of each absence in a group that is in progress at a given time, by membership id."""
     query = sa.select(ABSENCE.c.seat_id, ABSENCE.c.until).join(MEMBERSHIP, _is_away(at))
     rows = session.exec(query.where(MEMBERSHIP.c.group_id == group_id, BY_PERSON, IS_CURRENT)).all()
-    return {row.seat_id: row.until for row in rows}
+    return dict(rows)
 
 
 _ABSENCES = (
     sa.select(MEMBERSHIP.c.group_id, ABSENCE.c.until)
-    .outerjoin_from(MEMBERSHIP, ABSENCE, _is_away(sa.bindparam("at")))
+    .outerjoin_from(MEMBERSHIP, ABSENCE, _is_away(sa.bindparam("now")))
     .join(GROUP, GROUP.c.id == MEMBERSHIP.c.group_id)
     .where(
         MEMBERSHIP.c.person_id == sa.bindparam("person_id"), IS_CURRENT, GROUP.c.stage != GroupStatus.CLOSED
@@ -631,7 +645,7 @@ _ABSENCES = (
 
 def absences(session: Session, person_id: int, at: datetime) -> list[tuple[int, datetime | None]]:
     """List the id of each of a person's open groups, with the end of their absence from it or None."""
-    rows = session.exec(_ABSENCES, params={"person_id": person_id, "at": at}).all()
+    rows = session.exec(_ABSENCES, params={"person_id": person_id, "now": at}).all()
     return [(group_id, until) for group_id, until in rows]
 
 

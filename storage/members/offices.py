@@ -48,12 +48,15 @@ class Authority(Enum):
 
 
 class Caller(audit.CallLike, Protocol):
-    """The part of a `bot.framework.feature.CommandContext` that this module uses."""
+    """The part of a `CommandContext` that this module uses."""
 
     @property
-    def group(self) -> Group: ...
+    def group(self) -> Group:
+        """The group in which the command runs."""
+
     @property
-    def person(self) -> Person: ...
+    def person(self) -> Person:
+        """The caller."""
 
 
 # States
@@ -86,7 +89,7 @@ def has_mandate(seat: Member, now: datetime) -> bool:
 def has_elected_coordinator(session: Session, group_id: int) -> bool:
     """Return whether any coordinator of a group holds a mandate."""
     return any(
-        seat.mandate_poll_id for seat in memberships.with_role(session, group_id, Role.COORDINATOR.value)
+        member.mandate_poll_id for member in memberships.with_role(session, group_id, Role.COORDINATOR.value)
     )
 
 
@@ -166,9 +169,9 @@ def require_can_appoint(ctx: Caller, role: Role, seat: Member | None = None) -> 
     """Check that a role can be given without a vote.
 
     Args:
-        call: The caller, in the group.
+        ctx: The caller, in the group.
         role: The role to be given.
-        seat: The person's current or last membership, or None if they never had one.
+        member: The person's current or last membership, or None if they never had one.
 
     Raises:
         CommandError: The person was voted out of that role, or the members choose the coordinators.
@@ -290,13 +293,13 @@ def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
     end = own_end or _find_end_after_erasure(ctx, person_id, role)
     if end is None:
         return
-    seat = memberships.find_latest(ctx.tx, ctx.group.id, person_id)
-    assert seat is not None, "only a current or former member is checked"
+    member = memberships.find_latest(ctx.tx, ctx.group.id, person_id)
+    assert member is not None, "only a current or former member is checked"
     if own_end:
         text = Text(
             "{name} lost an office by a vote or resigned from an elected one."
             " Until {day}, only a vote can make them {role}.",
-            name=seat.name,
+            name=member.name,
             day=term_day(end),
             role=format_role(role),
         )
@@ -304,19 +307,20 @@ def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
         text = Text(
             "A former office holder has erased their data, and Convenor cannot rule out that this is {name}."
             " Until {day}, only a vote can make them {role}.",
-            name=seat.name,
+            name=member.name,
             day=term_day(end),
             role=format_role(role),
         )
-    new_election = make_button(Text("New election"), "election open", seat.group_id)
+    new_election = make_button(Text("New election"), "election open", member.group_id)
     raise permission_denied(
-        text, make_proposal_button(ctx.group, seat) if role is Role.COORDINATOR else new_election
+        text, make_proposal_button(ctx.group, member) if role is Role.COORDINATOR else new_election
     )
 
 
 def _require_no_coordinator(ctx: Caller) -> None:
     if any(
-        get_office(seat) is Role.COORDINATOR for seat in memberships.list_coordinators(ctx.tx, ctx.group.id)
+        get_office(member) is Role.COORDINATOR
+        for member in memberships.list_coordinators(ctx.tx, ctx.group.id)
     ):
         text = Text(
             "An administrator can appoint a coordinator only if none is left. Any member can ask for a vote."
@@ -364,13 +368,13 @@ def change_office(
     A change on the caller's authority is logged and announced here. For any other the calling code logs the cause.
 
     Args:
-        call: The caller, in the group.
-        seat: The membership as it is now.
-        wanted: What it shall become.
+        ctx: The caller, in the group.
+        member: The membership as it is now.
+        new_office: What it shall become.
         authority: What entitles the change. A poll gives a mandate; to take one away by a vote, use `vote_out`.
 
     Raises:
-        CommandError: See `require_can_change`.
+        CommandError: See `require_can_change_office`.
     """
     if isinstance(authority, PollBase):
         disqualifications.lift(ctx.tx, seat.group_id, seat.person_id, wanted.role.value)
@@ -400,8 +404,8 @@ def vote_out(ctx: Caller, seat: Member, role: Role, until: datetime | None) -> b
     They are disqualified even if they resigned or left before the result.
 
     Args:
-        call: The caller, in the group.
-        seat: The member's current or last membership.
+        ctx: The caller, in the group.
+        member: The member's current or last membership.
         role: The office.
         until: The end of the term that the vote decided, or None if it has none.
     """
@@ -442,7 +446,7 @@ def appoint_founder(session: Session, seat_id: int) -> None:
 
 
 def end_membership(ctx: Caller, seat: Member, entry: int, *, removed: bool = False) -> None:
-    """End a membership, and announce it if an office ends with it. `entry` is the audit entry that gives the cause."""
+    """End a membership, and announce it if an office ends with it. The entry `audit_seq` gives the cause."""
     _disqualify_resigned(ctx, seat)
     memberships.end_membership(ctx.tx, seat.id, ctx.now, removed=removed)
     if holds_office(seat):
@@ -450,7 +454,7 @@ def end_membership(ctx: Caller, seat: Member, entry: int, *, removed: bool = Fal
 
 
 def restore_membership(ctx: Caller, seat: Member, entry: int) -> None:
-    """Undo the end of a membership. `entry` is the audit entry that says so.
+    """Undo the end of a membership. `audit_seq` is the audit entry that says so.
 
     Raises:
         CommandError: Its office could not be given to this person now, or a vote on it has opened meanwhile.
@@ -473,7 +477,7 @@ def restore_term(ctx: Caller, seat: Member, before: Office, term_count: int) -> 
     """Undo the release of a member whose term had ended.
 
     Raises:
-        CommandError: See `require_can_change`.
+        CommandError: See `require_can_change_office`.
     """
     change_office(ctx, seat, before, Authority.TERM_END)
     memberships.get_row(ctx.tx, seat.id).terms = term_count
@@ -562,9 +566,9 @@ def _log(ctx: Caller, kind: str, seat: Member, new: Office, by: int | None = aud
     facts = {"participant": seat.number, **new.facts}
     if new.votes is not seat.votes:
         facts["votes"] = "yes" if new.votes else "no"
-    entry = audit.log_event(ctx, kind, audit.NewEntity(seat.group_id, f"#{seat.number}"), facts, by=by)
+    audit_seq = audit.log_event(ctx, kind, audit.NewEntity(seat.group_id, f"#{seat.number}"), facts, by=by)
     if kind != "member.role":
-        announce(ctx, entry)
+        announce(ctx, audit_seq)
 
 
 def announce(ctx: Caller, entry: int) -> None:
@@ -579,7 +583,7 @@ def announce(ctx: Caller, entry: int) -> None:
     def post() -> None:
         entries = session.shared.pop(key)
         subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_ANNOUNCED])))
-        for home in groups.list_channel_addresses(session, group_id):
-            outbox.enqueue_message(session, ANNOUNCEMENT, subject, home, now)
+        for address in groups.list_channel_addresses(session, group_id):
+            outbox.enqueue_message(session, ANNOUNCEMENT, subject, address, now)
 
     session.at_end(key, post)

@@ -102,13 +102,8 @@ PERSON_COLUMNS = (
 
 def as_person(*values: Any) -> Person:
     """Build a person from the values of `PERSON_COLUMNS`."""
-    language, zone = values[-2:]
-    return replace(Person(*values[:-2]), usual=UserLocale(language or "en", zone or "UTC"))
-
-
-def as_group(*values: Any) -> Group:
-    """Build a group from the values of `GROUP_COLUMNS`."""
-    return Group(*values)
+    language, timezone = values[-2:]
+    return replace(Person(*values[:-2]), usual=UserLocale(language or "en", timezone or "UTC"))
 
 
 # The context of a request. Commands and the outbox run these statements all the time, so they are built once.
@@ -143,17 +138,19 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
 
 def _is_visible() -> sa.ColumnElement[bool]:
     """Return the condition that a group is public, uses the channel, or has the account as a member."""
-    seat, account, home = (
-        MEMBERSHIP.alias("own_seat"),
+    membership, account, group_channel = (
+        MEMBERSHIP.alias("own_membership"),
         ACCOUNT.alias("own_account"),
-        CHANNEL.alias("its_home"),
+        CHANNEL.alias("group_channel"),
     )
-    uses_channel = sa.exists().where(home.c.channel == _CHANNEL, home.c.group_id == GROUP.c.id)
+    uses_channel = sa.exists().where(
+        group_channel.c.address == _CHANNEL, group_channel.c.group_id == GROUP.c.id
+    )
     is_member = sa.exists().where(
         account.c.ref == _ACCOUNT_REF,
-        seat.c.person_id == account.c.person_id,
-        seat.c.group_id == GROUP.c.id,
-        seat.c.until.is_(None),
+        membership.c.person_id == account.c.person_id,
+        membership.c.group_id == GROUP.c.id,
+        membership.c.ended_at.is_(None),
     )
     return GROUP.c.public_from.is_not(None) | uses_channel | is_member
 
@@ -182,15 +179,15 @@ def context(
     Args:
         session: The transaction.
         account: The sender, or None for the scheduler.
-        where: The channel that the request came from.
+        channel: The channel that the request came from.
         group: A name that was typed, or the id on a button. None means the group of the channel or, in a private
             message, the person's only group.
-        request: The idempotency key, whose stored reply is read by the same statement.
+        request_id: The idempotency key, whose stored reply is read by the same statement.
     """
-    ref, channel = str(account) if account else "", str(where.home)
+    ref, address = str(account) if account else "", str(where.home)
     if isinstance(group, int):
         lock_group(session, group)
-        result = _read_context(session, _CONTEXT_BY_BUTTON, request, ref, channel=channel, group_id=group)
+        result = _read_context(session, _CONTEXT_BY_BUTTON, request, ref, channel=address, group_id=group)
         if result.group is None and result.person and _is_on_office_roll(session, group, result.person.id):
             # They were removed after the record date. As after the loss of a platform role, only that vote remains.
             return CallerInfo(
@@ -202,9 +199,9 @@ def context(
     if group is not None or where.is_private:
         group = _find_own_group(session, ref, group)
     elif session.writes and session.postgresql:
-        group = session.scalar(_GROUP_OF_CHANNEL, {"channel": channel}) or at_shared(session, where)
+        group = session.scalar(_GROUP_OF_CHANNEL, {"channel": address}) or at_shared(session, where)
     else:
-        result = _read_context(session, _CONTEXT_IN_CHANNEL, request, ref, channel=channel)
+        result = _read_context(session, _CONTEXT_IN_CHANNEL, request, ref, channel=address)
         if result.group is not None or (group := at_shared(session, where)) is None:
             return result
     if group is not None:
@@ -222,10 +219,10 @@ def _read_context(
     group_id: int | None = None,
 ) -> CallerInfo:
     params = {"request": request, "account": account, "channel": channel, "group": group_id}
-    *row, seq, head, answer = session.exec(query, params=params).one()
+    *row, seq, head, reply = session.exec(query, params=params).one()
     result = _make_context(row)
     if session.writes:
-        idempotency.looked_up(session, request, answer)
+        idempotency.looked_up(session, request, reply)
         if result.group is not None:
             session.heads_read[result.group.id] = seq, head, result.group.last_at
     if result.group is None and result.person is not None and result.person.id is not None:
@@ -234,19 +231,23 @@ def _read_context(
 
 
 def _make_context(row: Sequence[Any]) -> CallerInfo:
-    pending, gone, lost_role = map(bool, row[_STATUS_START:_GROUP_START])
-    sender: tuple[Any, ...] = (*row[:_STATUS_START], pending, gone, lost_role)
-    group, seat = row[_GROUP_START:_SEAT_START], row[_SEAT_START:]
+    pending, is_deactivated, lost_role = map(bool, row[_STATUS_START:_GROUP_START])
+    sender: tuple[Any, ...] = (*row[:_STATUS_START], pending, is_deactivated, lost_role)
+    group, membership = row[_GROUP_START:_SEAT_START], row[_SEAT_START:]
     return CallerInfo(
         Person(*sender) if sender[0] is not None else None,
-        as_group(*group) if group[0] is not None else None,
-        Membership(*seat) if seat[0] is not None and is_active_member(pending, gone) else None,
+        Group(*group) if group[0] is not None else None,
+        Membership(*membership)
+        if membership[0] is not None and is_active_member(pending, is_deactivated)
+        else None,
     )
 
 
 # The modules of these tables import this one.
-_POLL = sa.table("poll", sa.column("id"), sa.column("group_id"), sa.column("state"), sa.column("people"))
-_ROLL = sa.table("roll", sa.column("poll_id"), sa.column("seat_id"))
+_POLL = sa.table(
+    "poll", sa.column("id"), sa.column("group_id"), sa.column("state"), sa.column("participant_numbers")
+)
+_ROLL = sa.table("roll_entry", sa.column("poll_id"), sa.column("membership_id"))
 
 
 def _is_on_office_roll(session: Session, group_id: int, person_id: int | None) -> bool:
@@ -256,8 +257,12 @@ def _is_on_office_roll(session: Session, group_id: int, person_id: int | None) -
         MEMBERSHIP.c.group_id == group_id,
         MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
     )
-    is_open = _POLL.c.group_id == MEMBERSHIP.c.group_id, _POLL.c.state == "open", _POLL.c.people != ""
-    on_roll = _ROLL.c.poll_id == _POLL.c.id, _ROLL.c.seat_id == MEMBERSHIP.c.id
+    is_open = (
+        _POLL.c.group_id == MEMBERSHIP.c.group_id,
+        _POLL.c.state == "open",
+        _POLL.c.participant_numbers != "",
+    )
+    on_roll = _ROLL.c.poll_id == _POLL.c.id, _ROLL.c.membership_id == MEMBERSHIP.c.id
     return session.scalar(sa.select(_POLL.c.id).where(*own, *is_open, *on_roll).limit(1)) is not None
 
 
@@ -298,7 +303,7 @@ def groups_at(session: Session, account: str) -> list[GroupName]:
 
 
 def own_groups(session: Session, account: AccountRef, typed: str = "") -> list[str]:
-    """List the names that contain `typed`, of the open groups of which an account's person is a member."""
+    """List the names that contain `text`, of the open groups of which an account's person is a member."""
     own = groups_at(session, str(account))
     return [
         group.name
@@ -318,20 +323,20 @@ def is_home(session: Session, group_id: int, channel: ChannelRef) -> bool:
     return (owner_id or at_shared(session, channel)) == group_id
 
 
-_GROUP_OF_ROOM = select(ChannelRow.group_id).where(ChannelRow.room == sa.bindparam("room"))
+_GROUP_OF_ROOM = select(ChannelRow.group_id).where(ChannelRow.room == sa.bindparam("shared_address"))
 
 
 def at_shared(session: Session, channel: ChannelRef) -> int | None:
     """Return the id of the group that uses a shared channel, whichever workspace it was added from."""
     if not channel.space or channel.is_private:
         return None
-    return session.exec(_GROUP_OF_ROOM, params={"room": room(channel)}).first()
+    return session.exec(_GROUP_OF_ROOM, params={"shared_address": room(channel)}).first()
 
 
 def lock_group(session: Session, group_id: int) -> None:
     """Lock a group until the transaction ends, so that its commands run one at a time.
 
-    `context` does this too, but scheduled commands have no context. SQLite has only one writer and needs no lock.
+    `load_context` does this too, but scheduled commands have no context. SQLite has only one writer and needs no lock.
     """
     if session.writes and session.postgresql:
         session.scalar(_LOCK_GROUP, {"group": group_id})
@@ -339,13 +344,13 @@ def lock_group(session: Session, group_id: int) -> None:
 
 def get_group(session: Session, group_id: int) -> Group:
     """Return the group with this id, which must exist."""
-    return as_group(*session.exec(_GROUP_BY_ID, params={"group": group_id}).one())
+    return Group(*session.exec(_GROUP_BY_ID, params={"group": group_id}).one())
 
 
 @cache
 def any_found(sought: tuple[tuple[Any, ...], ...]) -> sa.Select[*tuple[bool, ...]]:
     """Return one statement that tells, for each tuple of queries, whether any of them finds a row."""
-    return sa.select(*(sa.or_(*map(sa.exists, queries)) for queries in sought))
+    return sa.select(*(sa.or_(*map(sa.exists, alternatives)) for alternatives in sought))
 
 
 # Persons and their accounts
@@ -398,7 +403,7 @@ def get_row(session: Session, person_id: int) -> PersonRow:
 
 
 def rename(session: Session, person_id: int, was: str, name: str) -> None:
-    """Change a person's name, if it is still `was`."""
+    """Change a person's name, if it is still `old_name`."""
     unchanged = col(PersonRow.id) == person_id, col(PersonRow.name) == was
     session.exec(sa.update(PersonRow).where(*unchanged).values(name=name))
 
@@ -417,8 +422,8 @@ def find_named(
 ) -> Sequence[NamedRow]:
     """List the people that a mention or a typed name can mean.
 
-    A first name is enough. `#7` means participant 7; buttons use that form, because names are not unique. If only a
-    `member` can be meant, a mention also matches a member of that name who has no account on its platform.
+    A first name is enough. `#7` means participant 7; buttons use that form, because names are not unique.
+    With `members_only`, a mention also matches a member of that name who has no account on its platform.
     """
     if mention is not None:
         return _list_mentioned(session, group_id, typed, mention, member=member)
@@ -444,13 +449,13 @@ def _list_mentioned(
         .outerjoin(MEMBERSHIP, is_member)
         .where(ACCOUNT.c.ref == str(mention))
     )
-    name, person_id, seat_id = session.exec(query).first() or (mention.user, None, None)
-    if member and seat_id is None:  # They may take part by email.
+    name, person_id, membership_id = session.exec(query).first() or (mention.user, None, None)
+    if member and membership_id is None:  # They may take part by email.
         has_name = MEMBERSHIP.c.folded == normalize_name(typed.removeprefix("@").replace("-", " "))
         has_account = HAS_ACCOUNT.where(ACCOUNT.c.ref.like(f"{mention.platform}:%"))
         if matches := _list_members(session, group_id, has_name & ~has_account):
             return [replace(match, account=mention) for match in matches]
-    return [NamedRow(name, mention, person_id, seat_id)]
+    return [NamedRow(name, mention, person_id, membership_id)]
 
 
 def _list_members(
@@ -469,16 +474,16 @@ def _list_members(
         .order_by(MEMBERSHIP.c.id)
     )
     return [
-        NamedRow(name, None, person_id, seat_id, number, stakeholder_name or "")
-        for name, person_id, seat_id, number, stakeholder_name in session.exec(query).all()
+        NamedRow(name, None, person_id, membership_id, number, stakeholder_name or "")
+        for name, person_id, membership_id, number, stakeholder_name in session.exec(query).all()
     ]
 
 
 def find_like(session: Session, group_id: int, typed: str, most: int) -> list[str]:
-    """List the names of members that contain `typed`, ignoring case and accents."""
-    part = normalize_name(typed.removeprefix("@")).replace("%", "").replace("_", "")
+    """List the names of members that contain `text`, ignoring case and accents."""
+    fragment = normalize_name(typed.removeprefix("@")).replace("%", "").replace("_", "")
     query = select(MembershipRow.name).where(
-        MembershipRow.group_id == group_id, col(MembershipRow.folded).contains(part), IS_CURRENT
+        MembershipRow.group_id == group_id, col(MembershipRow.folded).contains(fragment), IS_CURRENT
     )
     return list(session.exec(query.order_by(MembershipRow.folded).limit(most)))
 
@@ -511,7 +516,7 @@ def address_of(session: Session, person_id: int) -> str | None:
 def reader_at(session: Session, address: str, group: Group) -> UserLocale | None:
     """Return the locale for a message about a group: the person's in a private conversation, else the group's.
 
-    Returns None if the person is no longer present in the group.
+    Returns None if the person is no longer active in the group.
     """
     channel = ChannelRef.parse(address)
     if not channel.is_private:

@@ -19,10 +19,10 @@ from storage.groups.tables import ACCOUNT, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP
 
 
 class MarkRow(Model, table=True):
-    """A role mapping. `mark` is the id of the role or user group on its platform, and `space` the workspace."""
+    """A role mapping, from a role or user group in a workspace to a stakeholder group or a role."""
 
-    __tablename__ = "mark"
-    __table_args__ = (sa.UniqueConstraint("group_id", "mark"),)
+    __tablename__ = "role_mapping"
+    __table_args__ = (sa.UniqueConstraint("group_id", "platform_role_id"),)
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
@@ -44,7 +44,7 @@ MARK = table(MarkRow)
 
 @frozen
 class RoleMapping:
-    """A snapshot of a `MarkRow`, with the name of its stakeholder group."""
+    """A snapshot of a `RoleMappingRow`, with the name of its stakeholder group."""
 
     id: int
     group_id: int
@@ -73,12 +73,12 @@ class GoneMark(NamedTuple):
 
 
 _MAPPINGS = sa.select(
-    *MARK.c["id", "group_id", "space", "mark", "name", "stakeholder_id"],
+    *MARK.c["id", "group_id", "workspace", "platform_role_id", "name", "stakeholder_id"],
     sa.func.coalesce(STAKEHOLDER.c.name, ""),
-    *MARK.c["role", "people", "counted_at", "gone"],
+    *MARK.c["role", "holder_count", "counted_at", "is_deleted"],
 ).outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MARK.c.stakeholder_id)
 GONE = in_own_groups(MARK, IS_COORDINATOR, MARK.c.gone)
-"""For `hooks.inbox`."""
+"""The inbox query for deleted platform roles in the groups that the person coordinates."""
 
 
 def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list[RoleMapping]:
@@ -117,7 +117,7 @@ def space_of(where: ChannelRef) -> str:
 
 def followed_in(session: Session, group_id: int, where: ChannelRef) -> list[RoleMapping]:
     """List a group's mappings in the workspace of a channel."""
-    return [mark for mark in list_for_group(session, group_id) if mark.space == space_of(where)]
+    return [mapping for mapping in list_for_group(session, group_id) if mapping.space == space_of(where)]
 
 
 def gone(session: Session, group_id: int) -> list[GoneMark]:
@@ -134,7 +134,7 @@ def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
     Anyone with two such roles counts twice, because the platform does not say who they are.
     """
     missing = Counter[str]()
-    counted = [mark for mark in list_for_group(session, group_id) if mark.votes and mark.people]
+    counted = [mapping for mapping in list_for_group(session, group_id) if mapping.votes and mapping.people]
     if not counted:
         return missing
     is_known = ACCOUNT.c.person_id.in_(
@@ -142,8 +142,10 @@ def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
     )
     query = sa.select(ACCOUNT.c.roles, sa.func.count()).where(is_known).group_by(ACCOUNT.c.roles)
     known = session.exec(query).all()
-    for mark in counted:
-        missing[mark.stakeholder] += max(mark.people - sum(n for roles, n in known if mark.mark in roles), 0)
+    for mapping in counted:
+        missing[mapping.stakeholder] += max(
+            mapping.people - sum(count for roles, count in known if mapping.mark in roles), 0
+        )
     return +missing
 
 
@@ -184,9 +186,11 @@ def remove(session: Session, mark_id: int) -> None:
 
 def lose(session: Session, mark_id: int) -> None:
     """Record that a platform role was deleted. Only those who are members already keep their vote."""
-    session.exec(sa.update(MarkRow).where(col(MarkRow.id) == mark_id).values(gone=True, people=0))
+    session.exec(sa.update(MarkRow).where(col(MarkRow.id) == mark_id).values(is_deleted=True, holder_count=0))
 
 
 def count(session: Session, mark_id: int, people: int, at: datetime) -> None:
     """Store how many people have a platform role."""
-    session.exec(sa.update(MarkRow).where(col(MarkRow.id) == mark_id).values(people=people, counted_at=at))
+    session.exec(
+        sa.update(MarkRow).where(col(MarkRow.id) == mark_id).values(holder_count=people, counted_at=at)
+    )

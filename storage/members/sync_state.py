@@ -1,4 +1,4 @@
-"""The channels that accounts have left, their platform roles, absent members, and acting coordinators."""
+"""The channels that accounts have left, their platform roles, deactivated members, and acting coordinators."""
 
 from datetime import datetime
 from typing import NamedTuple
@@ -36,7 +36,7 @@ class Whereabouts(NamedTuple):
 
     def has_left(self, channel: ChannelRef) -> bool:
         """Return whether the account has left a channel or its workspace."""
-        return any(_is_in(channel, place) for place in self.left)
+        return any(_is_in(channel, container) for container in self.left)
 
     def could_be_in(self, channel: ChannelRef) -> bool:
         """Return whether the account has access to a channel's workspace. Discord accounts belong to no server."""
@@ -44,9 +44,9 @@ class Whereabouts(NamedTuple):
 
 
 def _is_in(channel: ChannelRef, place: str) -> bool:
-    """Return whether `place` is the channel or contains it. `discord:/` is all of Discord."""
-    address, around = str(channel), place.replace(":/", ":")
-    return address == place or (place.endswith("/") and address.startswith(around))
+    """Return whether `container` is the channel or contains it. `discord:/` is all of Discord."""
+    address, prefix = str(channel), place.replace(":/", ":")
+    return address == place or (place.endswith("/") and address.startswith(prefix))
 
 
 def _list_accounts(session: Session, person_id: int) -> list[AccountRow]:
@@ -91,30 +91,34 @@ def groups_ever(session: Session, person_id: int) -> list[int]:
 
 
 def has_left(session: Session, person_id: int, group_id: int, without: str = "") -> bool:
-    """Return whether a person has left all of a group's channels that they were in, ignoring the channel `without`.
+    """Return whether a person has left all of a group's channels that they were in, except `ignored_address`.
 
     This is never true of somebody who takes part only by email.
     """
     channels = [
-        ChannelRef.parse(each) for each in groups.list_channel_addresses(session, group_id) if each != without
+        ChannelRef.parse(address)
+        for address in groups.list_channel_addresses(session, group_id)
+        if address != without
     ]
     known = [
         Whereabouts(AccountRef.parse(row.ref), row.gone_from) for row in _list_accounts(session, person_id)
     ]
-    left, closed = False, set[str]()
+    left, blocked = False, set[str]()
     if len(channels) > 1:  # Nobody can follow the group in a channel where the bot cannot post.
-        shut = DeliveryFailure.SHUT_OUT
-        closed = {address for address, _, why in dead_letters.in_homes(session, group_id) if why == shut}
-    for where in known:
+        shut_out = DeliveryFailure.SHUT_OUT
+        blocked = {
+            address for address, _, failure in dead_letters.in_homes(session, group_id) if failure == shut_out
+        }
+    for presence in known:
         for channel in channels:
-            if where.has_left(channel):
+            if presence.has_left(channel):
                 left = True
-            elif where.could_be_in(channel) and str(channel) not in closed:
+            elif presence.could_be_in(channel) and str(channel) not in blocked:
                 return False
     return left
 
 
-# Members who are gone
+# Deactivated members
 
 
 class Gone(NamedTuple):
@@ -126,7 +130,7 @@ class Gone(NamedTuple):
 
 
 def gone(session: Session, group_id: int) -> list[Gone]:
-    """List the approved members who are gone, the earliest first."""
+    """List the approved members who are deactivated, the earliest first."""
     query = (
         select(MembershipRow.number, MembershipRow.name, MembershipRow.lost_role)
         .where(MembershipRow.group_id == group_id, IS_CURRENT, GONE, ~col(MembershipRow.pending))
@@ -137,7 +141,7 @@ def gone(session: Session, group_id: int) -> list[Gone]:
 
 _OTHER = MEMBERSHIP.alias("other")
 ANYBODY_GONE = in_own_groups(_OTHER, IS_COORDINATOR, _OTHER.c.gone_at.is_not(None), is_sitting(_OTHER))
-"""For `hooks.inbox`."""
+"""The inbox query for deactivated members of the groups that the person coordinates."""
 
 
 # Acting coordinators
@@ -146,16 +150,16 @@ _LENT = MEMBERSHIP.c.lent_role == Role.COORDINATOR
 STANDS_IN = sa.select(MEMBERSHIP.c.id).where(
     MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_CURRENT, _LENT
 )
-"""For `hooks.inbox`."""
+"""The inbox query for groups in which the person is an acting coordinator."""
 
 
 def keep_coordinated(session: Session, group_id: int, now: datetime) -> None:
-    """Make the facilitators acting coordinators while no coordinator is present, unless they were voted out."""
+    """Make the facilitators acting coordinators while no coordinator is active, unless they were voted out."""
     in_group = col(MembershipRow.group_id) == group_id
     coordinators = select(MembershipRow.id).where(in_group, IS_ACTIVE, MembershipRow.role == Role.COORDINATOR)
     if session.exec(coordinators.limit(1)).first() is None:
         eligible = sa.update(MembershipRow).where(in_group, IS_FACILITATOR, ~is_disqualified(now))
-        session.exec(eligible.values(lent_role=Role.COORDINATOR))
+        session.exec(eligible.values(temporary_role=Role.COORDINATOR))
         return
     for row in session.exec(select(MembershipRow).where(in_group, _LENT)).all():
         # A member who has the current turn remains a facilitator until it ends.

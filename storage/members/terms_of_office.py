@@ -1,6 +1,7 @@
 """Terms of office. `storage.members.offices` has the rules for changing them.
 
-A term is one date on a seat. The date alone ends nothing: somebody follows, or a coordinator lets the person go.
+A term is one date on a membership. The date alone ends nothing: a successor is elected, or a coordinator
+releases the member.
 """
 
 from __future__ import annotations
@@ -24,11 +25,11 @@ from storage.members.memberships import Member
 SOON: Final = timedelta(days=90)
 """A term that ends within this time is up for election, and a new date for it begins the next term."""
 ENDS: Final = "election terms"
-"""A timer of a group: terms have ended."""
+"""The kind of job that reports a group's expired terms."""
 
 _holder = MEMBERSHIP.alias("holder")
 COORDINATED = in_own_groups(_holder, IS_COORDINATOR, is_sitting(_holder), _holder.c.term_until.is_not(None))
-"""For `hooks.inbox`: terms in the groups that the person coordinates."""
+"""The inbox query for terms in the groups that the person coordinates."""
 
 
 @frozen
@@ -61,7 +62,7 @@ def last_day(moment: datetime, zone: str) -> datetime:
 
 
 def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> datetime | None:
-    """Return the end of a term from the parameter `until`.
+    """Return the end of a term from a command's parameter `until`.
 
     Raises:
         CommandError: The day has passed, or the role is observer.
@@ -90,10 +91,12 @@ def watch(session: Session, group_id: int, until: datetime | None, at: datetime)
 def over(session: Session, group_id: int, at: datetime) -> list[Member]:
     """List the members whose term has ended and who have no successor yet."""
     return [
-        seat for seat in memberships.with_term(session, group_id) if seat.term_until and seat.term_until < at
+        member
+        for member in memberships.with_term(session, group_id)
+        if member.term_until and member.term_until < at
     ]
 
 
 def to_release(session: Session, group_id: int, at: datetime) -> list[Member]:
     """List the members whose term has ended, except coordinators, who stay until the members have voted."""
-    return [seat for seat in over(session, group_id, at) if seat.role is not Role.COORDINATOR]
+    return [member for member in over(session, group_id, at) if member.role is not Role.COORDINATOR]

@@ -23,7 +23,7 @@ class VoterHistoryRow(Model, table=True):
 
     id: int | None = Field(default=None, primary_key=True)
     seat_id: int = personal_column(
-        Text("recent changes to your membership"), foreign_key="seat.id", index=True
+        Text("recent changes to your membership"), foreign_key="membership.id", index=True
     )
     changed_at: datetime = datetime_column()
     had_vote: bool
@@ -36,7 +36,7 @@ VOTER_HISTORY = table(VoterHistoryRow)
 
 def has_vote(seat: sa.FromClause) -> sa.ColumnElement[bool]:
     """Return the condition that a membership carries a vote."""
-    return seat.c.votes & ~seat.c.pending & (seat.c.role != Role.OBSERVER)
+    return seat.c.can_vote & ~seat.c.pending & (seat.c.role != Role.OBSERVER)
 
 
 def save_state(session: Session, seat_id: int, now: datetime) -> None:
@@ -44,7 +44,7 @@ def save_state(session: Session, seat_id: int, now: datetime) -> None:
     is_expired = col(VoterHistoryRow.changed_at) < now - RECORD_PERIOD
     session.exec(sa.delete(VoterHistoryRow).where(col(VoterHistoryRow.seat_id) == seat_id, is_expired))
     state = {
-        "seat_id": MEMBERSHIP.c.id,
+        "membership_id": MEMBERSHIP.c.id,
         "changed_at": sa.literal(now, UtcDateTime),
         "had_vote": has_vote(MEMBERSHIP),
         "stakeholder_id": MEMBERSHIP.c.stakeholder_id,

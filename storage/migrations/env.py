@@ -1,4 +1,4 @@
-"""What Alembic runs: migrations in the transaction that was opened for them."""
+"""Alembic's environment, which runs the migrations in the transaction that the caller has opened."""
 
 from __future__ import annotations
 
@@ -13,12 +13,11 @@ from storage.db.registry import metadata, share_conditions
 
 
 def written(kind: str, item: Any, _context: AutogenContext) -> str | Literal[False]:
-    """How our types are written in a new migration."""
+    """Render a custom column type for a new migration, or return False to let Alembic render it."""
     if kind == "type" and isinstance(item, AutoString):
         return "sa.String()"
-    if kind == "type" and isinstance(
-        item, UtcDateTime | UTCDateTime
-    ):  # The latter is a plain `datetime` field.
+    # SQLModel's UTCDateTime is the type of a plain `datetime` field.
+    if kind == "type" and isinstance(item, UtcDateTime | UTCDateTime):
         return "UtcDateTime()"
     if kind == "type" and isinstance(item, Strings):
         return "sa.Text()"
@@ -26,10 +25,15 @@ def written(kind: str, item: Any, _context: AutogenContext) -> str | Literal[Fal
 
 
 def default_changed(
-    _context: object, _column: object, _model: object, found: str | None, _default: object, wanted: str | None
+    _context: object,
+    _column: object,
+    _model: object,
+    inspected: str | None,
+    _default: object,
+    declared: str | None,
 ) -> bool | None:
-    """Alembic takes an empty text on SQLite for a change. None: it compares the others itself."""
-    return False if (found, wanted) == ("('')", "") else None
+    """Return False for an empty text, which Alembic takes for a change on SQLite. None lets it decide."""
+    return False if (inspected, declared) == ("('')", "") else None
 
 
 share_conditions()
@@ -37,7 +41,7 @@ context.configure(
     connection=context.config.attributes["connection"],
     target_metadata=metadata,
     render_item=written,
-    # SQLite cannot change a column: its table is made anew and filled.
+    # SQLite cannot alter a column, so its table is rebuilt.
     render_as_batch=True,
     compare_server_default=default_changed,
 )

@@ -33,7 +33,6 @@ class Heard(NamedTuple):
 
     comments: int
     waiting: int
-    """Those without an answer."""
     good: int
     changes: int
     not_good: int
@@ -47,7 +46,7 @@ class Heard(NamedTuple):
 _GONE = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
 _IS_COMMENT = OBJECTION.c.kind == COMMENT_KIND
 _ARE_COMMENTS = _IS_COMMENT, OBJECTION.c.state.not_in(_GONE)
-_about = POLL.alias("about")
+_about = POLL.alias("commented_poll")
 _IS_CANCELLED = sa.exists().where(_about.c.id == OBJECTION.c.poll_id, _about.c.state == "withdrawn")
 WAITS = (OBJECTION.c.state == ObjectionStatus.OPEN) & (OBJECTION.c.answer_seq == 0) & ~_IS_CANCELLED
 """The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
@@ -57,7 +56,7 @@ def _count_where(are: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
     return sa.func.coalesce(sa.func.sum(sa.case((are, 1), else_=0)), 0)
 
 
-_opinions = (_count_where(OBJECTION.c.opinion == each) for each in (GOOD, CHANGES, NOT_GOOD))
+_opinions = (_count_where(OBJECTION.c.opinion == opinion) for opinion in (GOOD, CHANGES, NOT_GOOD))
 _HEARD = sa.select(sa.func.count(), _count_where(WAITS), *_opinions).where(*_ARE_COMMENTS, ~_IS_CANCELLED)
 
 
@@ -95,7 +94,7 @@ def newest(session: Session, poll_id: int, most: int, skip: int = 0) -> list[Obj
 
 
 def in_order(session: Session, poll_id: int, most: int, skip: int) -> list[Objection]:
-    """List the comments that `heard` counts, item by item, oldest first."""
+    """List the comments that `count_comments` counts, item by item, oldest first."""
     query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
     statement = query.order_by(OBJECTION.c.poll_id, OBJECTION.c.number).limit(most).offset(skip)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
@@ -149,7 +148,7 @@ class WaitingText(NamedTuple):
 
 
 _TEXT = POLL.c.id, POLL.c.key, POLL.c.number, POLL.c.group_id, QUESTION, POLL.c.closes_at
-_part = POLL.alias("part")
+_part = POLL.alias("item")
 _TEXTS = (
     sa.select(*_TEXT, sa.func.count())
     .join(_part, (_part.c.id == POLL.c.id) | (_part.c.part_of == POLL.c.id))
@@ -166,13 +165,13 @@ _TEXTS = (
 )
 
 
-_asked = POLL.alias("asked")
+_asked = POLL.alias("selected")
 
 
 def _is_text_of(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
     """Build the condition that a poll is among the selected ones, or has an item that is."""
-    wholes = sa.select(sa.func.coalesce(_asked.c.part_of, _asked.c.id)).where(_asked.c.id.in_(poll_ids))
-    return POLL.c.id.in_(wholes)
+    parent_ids = sa.select(sa.func.coalesce(_asked.c.part_of, _asked.c.id)).where(_asked.c.id.in_(poll_ids))
+    return POLL.c.id.in_(parent_ids)
 
 
 _IS_RESPONDER = sa.exists().where(
@@ -206,7 +205,7 @@ def of_group(session: Session, group_id: int) -> list[WaitingText]:
 
 
 def authors(session: Session, poll_id: int, answer_seq: int) -> list[int]:
-    """List the person ids of the authors whose comments received the response in the audit entry `answer_seq`."""
+    """List the person ids of the authors whose comments received the response in the audit entry `response_seq`."""
     return _list_authors(session, poll_id, OBJECTION.c.answer_seq == answer_seq)
 
 
@@ -216,8 +215,10 @@ def held_back_from(session: Session, poll_id: int) -> list[int]:
 
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
-    seat = (MEMBERSHIP.c.group_id == OBJECTION.c.group_id) & (MEMBERSHIP.c.number == OBJECTION.c.raised_by)
-    query = sa.select(MEMBERSHIP.c.person_id).distinct().join(OBJECTION, seat)
+    is_author = (MEMBERSHIP.c.group_id == OBJECTION.c.group_id) & (
+        MEMBERSHIP.c.number == OBJECTION.c.raised_by
+    )
+    query = sa.select(MEMBERSHIP.c.person_id).distinct().join(OBJECTION, is_author)
     return list(session.scalars(query.where(_IS_COMMENT, is_about(poll_id), condition)))
 
 
@@ -246,7 +247,7 @@ def answer(
     query = (
         sa.update(ObjectionRow)
         .where(_match_identical(poll_id, objection_id, text))
-        .values(state=state, resolution=resolution, answered_by=answered_by, answer_seq=answer_seq)
+        .values(state=state, resolution=resolution, responded_by=answered_by, response_seq=answer_seq)
     )
     return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
@@ -260,7 +261,7 @@ def release(session: Session, poll_id: int) -> None:
 def states_of_alike(
     session: Session, poll_id: int, objection_id: int, text: str
 ) -> list[tuple[int, ObjectionStatus]]:
-    """List the id and status of each comment that `hide` would hide."""
+    """List the id and status of each comment that `hide_identical` would hide."""
     query = select(ObjectionRow.id, ObjectionRow.state).where(_match_identical(poll_id, objection_id, text))
     return [(comment_id, state) for comment_id, state in session.exec(query).all()]
 
@@ -285,9 +286,9 @@ class HiddenComments(NamedTuple):
 
 def hidden(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
-    by = OBJECTION.c.group_id, OBJECTION.c.ruled_by, OBJECTION.c.ruling_seq
-    why = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
-    query = sa.select(sa.func.count(), name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by), why)
+    ruling = OBJECTION.c.group_id, OBJECTION.c.ruled_by, OBJECTION.c.ruling_seq
+    reason = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
+    query = sa.select(sa.func.count(), name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by), reason)
     is_hidden = _IS_COMMENT, OBJECTION.c.state == ObjectionStatus.HIDDEN
-    statement = query.where(is_about(poll_id), *is_hidden).group_by(*by).order_by(OBJECTION.c.ruling_seq)
+    statement = query.where(is_about(poll_id), *is_hidden).group_by(*ruling).order_by(OBJECTION.c.ruling_seq)
     return [HiddenComments(*row) for row in session.exec(statement).all()]

@@ -53,13 +53,13 @@ class ObjectionStatus(StrEnum):
 
 
 _LIVE = (ObjectionStatus.OPEN, ObjectionStatus.ANSWERED)
-"""The states in which an objection can stop a poll: an answer alone does not resolve it."""
+"""The statuses in which an objection can block a poll. A response alone does not resolve it."""
 
 
 class ObjectionBase(Model):
     """The columns of an objection or a comment.
 
-    A person has at most one objection and one confirmed comment on a poll. `raised_by`, `answered_by` and
+    A person has at most one objection and one confirmed comment on a poll. `raised_by`, `responded_by` and
     `ruled_by` are participant numbers. Columns about a response or a ruling are 0 or empty until there is one.
     """
 
@@ -109,7 +109,7 @@ class ObjectionRow(ObjectionBase, table=True):
             unique=True,
             sqlite_where=sa.text("NOT unconfirmed"),
         ),
-        sa.Index("ix_objection_asked_for", "group_id", "was_asked_for", "state"),
+        sa.Index("ix_objection_public_comment", "group_id", "is_public_comment", "state"),
         sa.Index("ix_objection_state", "group_id", "kind", "state"),
     )
 
@@ -121,6 +121,7 @@ class Objection(ObjectionBase, ReadModel):
     is_guest: bool
     text: str
     resolve: str
+    """What would resolve it, according to its author."""
     organisation: str
     """The organisation that a guest says they speak for."""
     answerer: str
@@ -135,7 +136,7 @@ class Objection(ObjectionBase, ReadModel):
     is_check_in: bool
     question: TranslatedText
     asked_by: int
-    """The participant who asked the question."""
+    """The participant who proposed the poll."""
     asked_at: datetime
     closes_at: datetime
 
@@ -166,9 +167,9 @@ class Objection(ObjectionBase, ReadModel):
 
 
 class SignerRow(Model, table=True):
-    """A participant's support for an objection. `gone` means that it was withdrawn."""
+    """A participant's present or withdrawn support for an objection."""
 
-    __tablename__ = "signer"
+    __tablename__ = "objection_supporter"
 
     objection_id: int = Field(foreign_key="objection.id", primary_key=True)
     participant: int = personal_column(Text("objections that you support"), kept=True, primary_key=True)
@@ -196,72 +197,76 @@ class PollObjections:
     """Those who support one now."""
 
     def _in(self, *states: ObjectionStatus) -> tuple[Objection, ...]:
-        return tuple(each for each in self.objections if each.state in states)
+        return tuple(objection for objection in self.objections if objection.state in states)
 
     def of(self, poll_id: int) -> "PollObjections":
         """Return only the objections to one item of a multipart poll."""
-        own = tuple(each for each in self.objections if each.poll_id == poll_id)
-        ids = {each.id for each in own}
-        return PollObjections(own, tuple(each for each in self.supporters if each.objection_id in ids))
+        own = tuple(objection for objection in self.objections if objection.poll_id == poll_id)
+        ids = {objection.id for objection in own}
+        return PollObjections(
+            own, tuple(supporter for supporter in self.supporters if supporter.objection_id in ids)
+        )
 
     @property
     def parts(self) -> frozenset[str]:
-        """Which parts have one that is open."""
-        return frozenset(each.poll_part for each in self._in(*_LIVE))
+        """The numbers of the items that have an open objection."""
+        return frozenset(objection.poll_part for objection in self._in(*_LIVE))
 
     @property
     def standing(self) -> tuple[str, ...]:
         """The short ids of those that are open, answered or not."""
-        return tuple(each.short for each in self._in(*_LIVE))
+        return tuple(objection.short for objection in self._in(*_LIVE))
 
     @property
     def latest(self) -> Objection | None:
-        """The newest that is open."""
-        return max(self._in(*_LIVE), key=lambda each: each.number, default=None)
+        """The newest open objection, or None."""
+        return max(self._in(*_LIVE), key=lambda objection: objection.number, default=None)
 
     @property
     def holders(self) -> frozenset[int]:
-        """The participants who raised or support an open one: they never count as in favour."""
-        live = {each.id: each.raised_by for each in self._in(*_LIVE)}
+        """The participants who raised or support an open objection. They never count as in favour."""
+        live = {objection.id: objection.raised_by for objection in self._in(*_LIVE)}
         return frozenset(live.values()).union(
-            each.participant for each in self.supporters if each.objection_id in live
+            supporter.participant for supporter in self.supporters if supporter.objection_id in live
         )
 
     @property
     def unanswered(self) -> tuple[str, ...]:
         """The short ids of those that have no response."""
-        return tuple(each.short for each in self._in(ObjectionStatus.OPEN) if not each.answer_seq)
+        return tuple(
+            objection.short for objection in self._in(ObjectionStatus.OPEN) if not objection.answer_seq
+        )
 
     @property
     def settled(self) -> tuple[str, ...]:
         """The short ids of those that were resolved, withdrawn or overruled."""
         return tuple(
-            each.short
-            for each in self._in(
+            objection.short
+            for objection in self._in(
                 ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN, ObjectionStatus.OVERRULED
             )
         )
 
     @property
     def resolved(self) -> int:
-        """How many were resolved: the person who raised it said so."""
+        """The number of objections that their authors have declared resolved."""
         return len(self._in(ObjectionStatus.RESOLVED))
 
     @property
     def overruled(self) -> tuple[str, ...]:
-        """Those that a facilitator overruled. The people who raised them may still be against the proposal."""
-        return tuple(each.short for each in self._in(ObjectionStatus.OVERRULED))
+        """The short ids of those that a facilitator overruled. Their authors may still oppose the proposal."""
+        return tuple(objection.short for objection in self._in(ObjectionStatus.OVERRULED))
 
     @property
     def ballots(self) -> frozenset[int]:
-        """The participants who raised any, open or not."""
-        return frozenset(each.raised_by for each in self.objections)
+        """The participants who raised an objection, whether or not it is open."""
+        return frozenset(objection.raised_by for objection in self.objections)
 
     @property
     def content(self) -> frozenset[int]:
-        """Of these, the ones for whom it was resolved or who withdrew it. Their vote may still object."""
+        """The participants whose objection was resolved or withdrawn. Their ballot may still object."""
         return frozenset(
-            each.raised_by for each in self._in(ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+            objection.raised_by for objection in self._in(ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
         )
 
 
@@ -279,27 +284,27 @@ OBJECTIONS = sa.select(
     name_column(OBJECTION.c.group_id, OBJECTION.c.raised_by).label("name"),
     _BY_GUEST.label("is_guest"),
     _words(OBJECTION.c.text_seq, "text").label("text"),
-    _words(OBJECTION.c.text_seq, "resolve").label("resolve"),
-    _words(OBJECTION.c.text_seq, "organisation").label("organisation"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.answered_by).label("answerer"),
-    _words(OBJECTION.c.answer_seq, "answer").label("answer"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by).label("ruler"),
+    _words(OBJECTION.c.text_seq, "resolve").label("remedy"),
+    _words(OBJECTION.c.text_seq, "organisation").label("organization"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.answered_by).label("responder_name"),
+    _words(OBJECTION.c.answer_seq, "answer").label("response"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by).label("ruled_by_name"),
     _words(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
-    POLL.c.part.label("poll_part"),
+    POLL.c.part.label("poll_item_number"),
     POLL.c.state.label("poll_state"),
     POLL.c.method.label("poll_method"),
     POLL.c.is_check_in,
     QUESTION,
-    POLL.c.opener.label("asked_by"),
-    POLL.c.opens_at.label("asked_at"),
+    POLL.c.opener.label("proposer"),
+    POLL.c.opens_at.label("poll_opened_at"),
     POLL.c.closes_at,
 ).join(POLL, POLL.c.id == OBJECTION.c.poll_id)
 _newest_first = OBJECTION.c.number.desc()
 _IS_OBJECTION = OBJECTION.c.kind == OBJECTION_KIND
 # Every vote runs this condition, and SQLAlchemy renders IN anew for each execution.
-IS_LIVE = _IS_OBJECTION & sa.or_(*(OBJECTION.c.state == each for each in _LIVE))
+IS_LIVE = _IS_OBJECTION & sa.or_(*(OBJECTION.c.state == objection for objection in _LIVE))
 SUPPORTS = (SIGNER.c.objection_id == OBJECTION.c.id) & ~SIGNER.c.gone
 
 
@@ -340,7 +345,7 @@ def last_mailed(session: Session, poll_id: int, participant: int) -> Objection |
     return _find_objection(session, query)
 
 
-_POLL_OR_ITEM = POLL.alias("it")
+_POLL_OR_ITEM = POLL.alias("poll_or_item")
 
 
 def is_about(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
@@ -379,17 +384,21 @@ def supporters(session: Session, poll_id: int) -> list[Supporter]:
 
 def summarize_objections(session: Session, poll_id: int) -> PollObjections:
     """Return the objections to a poll and their present supporters, leaving out cancelled items."""
-    every = list_for_poll(session, poll_id)
-    objections = tuple(each for each in every if each.poll_id == poll_id or each.poll_state != "withdrawn")
-    signers = supporters(session, poll_id) if objections else ()
-    return PollObjections(objections, tuple(each for each in signers if not each.gone))
+    all_objections = list_for_poll(session, poll_id)
+    objections = tuple(
+        objection
+        for objection in all_objections
+        if objection.poll_id == poll_id or objection.poll_state != "withdrawn"
+    )
+    all_supporters = supporters(session, poll_id) if objections else ()
+    return PollObjections(objections, tuple(supporter for supporter in all_supporters if not supporter.gone))
 
 
 def live_with(session: Session, group_id: int, participant: int) -> list[Objection]:
     """List the unsettled objections and comments that a participant raised or supports in open polls."""
     supported = sa.exists().where(SUPPORTS, SIGNER.c.participant == participant)
-    live = OBJECTION.c.state.in_(_LIVE), POLL.c.state == "open"
-    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, *live)
+    is_unresolved = OBJECTION.c.state.in_(_LIVE), POLL.c.state == "open"
+    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, *is_unresolved)
     statement = query.where((OBJECTION.c.raised_by == participant) | supported).order_by(OBJECTION.c.id)
     return _list_objections(session, statement)
 
@@ -410,11 +419,11 @@ _TO_DECIDE = (
 def consultations(person_id: sa.BindParameter[int], *states: ObjectionStatus) -> sa.Select[Any]:
     """Build a query for the ids of the public comment polls in a person's groups with comments in these states."""
     comment = OBJECTION.alias()
-    asked_for = (
+    conditions = (
         comment.c.was_asked_for == sa.true(),
         comment.c.state.in_(states),
     )
-    return sa.select(comment.c.poll_id).where(is_in_own_group(comment, person_id), *asked_for)
+    return sa.select(comment.c.poll_id).where(is_in_own_group(comment, person_id), *conditions)
 
 
 _open_poll, _awaited = POLL.alias(), AWAITED.alias()
@@ -439,7 +448,7 @@ WAITING = (
     in_own_groups(AWAITED).join(OBJECTION, OBJECTION.c.poll_id == AWAITED.c.poll_id),
     consultations(sa.bindparam("person", type_=sa.Integer), *_LIVE, ObjectionStatus.OVERRULED),
 )
-"""For `hooks.inbox`."""
+"""The inbox queries for objections and comments on undecided polls in the person's groups."""
 
 
 _asker = MEMBERSHIP.alias()
@@ -465,7 +474,7 @@ _TO_ANSWER = (
         IS_UNDECIDED,
         OBJECTION.c.state == ObjectionStatus.OPEN,
         _IS_OBJECTION | (OBJECTION.c.answer_seq == 0),
-        POLL.c.method != COMMENTS,  # Where everybody comments, they are told together.
+        POLL.c.method != COMMENTS,  # Public comments are reported together, for each poll.
         _TO_DECIDE,
         _IS_RESPONDER,
     )
@@ -485,8 +494,8 @@ def to_answer(session: Session, person_id: int, most: int) -> list[Objection]:
 
 def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
     """Build the condition that a participant column of an undecided objection refers to `_PERSON_ID`."""
-    seat = MEMBERSHIP.c.group_id == OBJECTION.c.group_id, MEMBERSHIP.c.number == participant
-    return IS_UNDECIDED & sa.exists().where(*seat, MEMBERSHIP.c.person_id == _PERSON_ID)
+    is_member = MEMBERSHIP.c.group_id == OBJECTION.c.group_id, MEMBERSHIP.c.number == participant
+    return IS_UNDECIDED & sa.exists().where(*is_member, MEMBERSHIP.c.person_id == _PERSON_ID)
 
 
 _OF_RAISER = (
@@ -617,7 +626,7 @@ def reword(session: Session, objection_id: int, text_seq: int, opinion: str) -> 
 
 
 def answer(session: Session, objection_id: int, resolution: str, answered_by: int, answer_seq: int) -> None:
-    """Mark an objection as answered by the response in the audit entry `answer_seq`."""
+    """Mark an objection as answered by the response in the audit entry `response_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.resolution = ObjectionStatus.ANSWERED, resolution
     row.answered_by, row.answer_seq = answered_by, answer_seq
@@ -642,8 +651,8 @@ def move_to_member(session: Session, poll_id: int, substitute: int, member: int)
 
 
 def support(session: Session, objection_id: int, participant: int, *, gone: bool = False) -> None:
-    """Record a participant's support for an objection, or with `gone` its withdrawal."""
+    """Record a participant's support for an objection, or its withdrawal."""
     session.exec(
         upsert(session, SignerRow),
-        params={"objection_id": objection_id, "participant": participant, "gone": gone},
+        params={"objection_id": objection_id, "participant": participant, "is_withdrawn": gone},
     )

@@ -1,0 +1,1 @@
+"""Polls, with their voter rolls, ballots and results."""

@@ -61,7 +61,7 @@ def of(session: Session, poll_id: int) -> Over:
 
 
 def parts(session: Session, whole_id: int) -> list[Over]:
-    """List the parts of a multipart poll with their decisions, in order."""
+    """List the items of a multipart poll with their decisions, in order."""
     return _fetch(session, _OVER.where(POLL.c.part_of == whole_id).order_by(POLL.c.id))
 
 
@@ -117,7 +117,7 @@ _NEWS = _select_news()
 def news(session: Session, group_id: int, since: datetime) -> list[Over]:
     """List the polls that ended after `since`, or whose decision was since declared, changed, set aside or replaced.
 
-    A change to one part counts for its multipart poll. Check-ins and polls that await a declaration are left out.
+    A change to one item counts for its multipart poll. Check-ins and polls that await a declaration are left out.
     """
     return _fetch(session, _NEWS, group_id=group_id, since=since)
 
@@ -127,7 +127,7 @@ def decided_between(
 ) -> list[Over]:
     """List the decisions made after `since` and up to `until`, and earlier ones that were followed up, oldest first.
 
-    Parts, and polls that opened before `begins`, are left out.
+    Items, and polls that opened before `opened_since`, are left out.
     """
     has_update = sa.exists().where(
         _RELATED.c.group_id == DECISION.c.group_id,
@@ -156,7 +156,7 @@ def closed_between(
 ) -> list[Over]:
     """List the polls that closed after `since` and up to `until`, oldest first.
 
-    Parts, check-ins, and polls that opened before `begins`, are left out.
+    Items, check-ins, and polls that opened before `opened_since`, are left out.
     """
     closed = POLL.c.state == PollStatus.CLOSED, POLL.c.ended_at > since, POLL.c.ended_at <= until
     query = _OVER.where(

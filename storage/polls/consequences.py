@@ -12,10 +12,10 @@ from storage.polls.polls import POLL, PollBase, PollRow
 from storage.polls.states import PollStatus
 
 REQUEST, WORDING = "request", "wording"
-"""The purposes that several open polls can have at once. Their subjects begin with the key of a request or a part."""
+"""The purposes that several open polls can have at once. Their subjects begin with the key of a request or an item."""
 
 FAILED = in_own_groups(POLL, POLL.c.failed_at.is_not(None))
-"""For `hooks.inbox`."""
+"""The inbox query for binding polls that could not be carried out."""
 
 
 def running(session: Session, group_id: int, purpose: str) -> list[PollRow]:
@@ -47,7 +47,7 @@ _FAILED_SINCE = (
 
 
 def failed_since(session: Session, person_id: int, since: datetime) -> list[PollRow]:
-    """List the polls in a person's groups whose consequence failed after `since`, oldest first."""
+    """List the binding polls in a person's groups that could not be carried out after `since`, oldest first."""
     return list(session.exec(_FAILED_SINCE, params={"person_id": person_id, "since": since}))
 
 

@@ -75,9 +75,11 @@ def get_vote(session: Session, poll: PollBase) -> OfficeVote:
     if poll.purpose == RECALL:
         return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.participants))
     election = elections.get_by_key(session, poll.subject)
-    everybody = elections.list_candidates(session, election.id)
+    candidates = elections.list_candidates(session, election.id)
     parties = (
-        each.participant for each in everybody if each.at_stake or each.stage == CandidateStatus.STANDS
+        candidate.participant
+        for candidate in candidates
+        if candidate.at_stake or candidate.stage == CandidateStatus.STANDS
     )
     return OfficeVote(poll, election.gives, frozenset(parties))
 
@@ -132,17 +134,19 @@ def _list_voters(
     session: Session, group_id: int, record_date: datetime, opens: datetime, closes: datetime
 ) -> tuple[Voter, ...]:
     """List the people who had a vote on the record date, each with their newest membership."""
-    then, own = MEMBERSHIP.alias("then_seat"), MEMBERSHIP.alias("own_seat")
-    changed_since = VOTER_HISTORY.c.seat_id == then.c.id, VOTER_HISTORY.c.changed_at > record_date
+    past, own = MEMBERSHIP.alias("past_membership"), MEMBERSHIP.alias("own_membership")
+    changed_since = VOTER_HISTORY.c.seat_id == past.c.id, VOTER_HISTORY.c.changed_at > record_date
     newest = sa.select(
-        sa.func.coalesce(sa.func.max(sa.case((own.c.until.is_(None), own.c.id))), sa.func.max(own.c.id))
-    ).where(own.c.person_id == then.c.person_id, own.c.group_id == then.c.group_id)
-    newest_id = sa.case((then.c.until.is_(None), then.c.id), else_=newest.correlate(then).scalar_subquery())
+        sa.func.coalesce(sa.func.max(sa.case((own.c.ended_at.is_(None), own.c.id))), sa.func.max(own.c.id))
+    ).where(own.c.person_id == past.c.person_id, own.c.group_id == past.c.group_id)
+    newest_id = sa.case(
+        (past.c.ended_at.is_(None), past.c.id), else_=newest.correlate(past).scalar_subquery()
+    )
 
     def on_record_date(
         before_change: sa.ColumnElement[Any], unchanged: sa.ColumnElement[Any]
     ) -> sa.ColumnElement[Any]:
-        states = sa.select(before_change).where(*changed_since).correlate(then)
+        states = sa.select(before_change).where(*changed_since).correlate(past)
         first = states.order_by(VOTER_HISTORY.c.changed_at, VOTER_HISTORY.c.id).limit(1)
         return sa.case((states.exists(), first.scalar_subquery()), else_=unchanged)
 
@@ -151,7 +155,7 @@ def _list_voters(
         ALTERNATE.c.ended_at.is_(None),
         ALTERNATE.c.accepted_at <= opens,
     )
-    stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, then.c.stakeholder_id)
+    stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, past.c.stakeholder_id)
     query = (
         sa.select(
             MEMBERSHIP.c.id,
@@ -160,25 +164,25 @@ def _list_voters(
             MEMBERSHIP.c.role,
             MEMBERSHIP.c.region,
             sa.func.coalesce(STAKEHOLDER.c.name, ""),
-            on_record_date(VOTER_HISTORY.c.affiliation, then.c.affiliation),
+            on_record_date(VOTER_HISTORY.c.affiliation, past.c.affiliation),
             ~(has_alternate & voter_rolls.is_away(MEMBERSHIP.c.id, opens, closes)),
             MEMBERSHIP.c.gone_at.is_not(None) & ~MEMBERSHIP.c.lost_role,
             IS_ACTIVE & has_vote(MEMBERSHIP),
             sa.case((MEMBERSHIP.c.invitation != InvitationStatus.NONE.value, MEMBERSHIP.c.held_since)),
         )
-        .select_from(then)
+        .select_from(past)
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
         .join(MEMBERSHIP, MEMBERSHIP.c.id == newest_id)
         .where(
-            then.c.group_id == group_id,
-            then.c.held_since <= record_date,
-            then.c.until.is_(None) | (then.c.until > record_date),
-            then.c.gone_at.is_(None) | (then.c.gone_at > record_date),
-            on_record_date(VOTER_HISTORY.c.had_vote, has_vote(then)),
+            past.c.group_id == group_id,
+            past.c.held_since <= record_date,
+            past.c.ended_at.is_(None) | (past.c.ended_at > record_date),
+            past.c.deactivated_at.is_(None) | (past.c.deactivated_at > record_date),
+            on_record_date(VOTER_HISTORY.c.had_vote, has_vote(past)),
             MEMBERSHIP.c.until.is_(None) | MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
             HAS_OWN_ACCOUNT,  # A coordinator decides who uses any other membership.
         )
-        .order_by(then.c.id)
+        .order_by(past.c.id)
     )
     voters = (Voter(*row) for row in session.exec(query).all())
     # Two memberships of one person may have been merged since.
@@ -208,14 +212,14 @@ def freeze_roll(session: Session, poll_id: int, roll: Roll) -> None:
     entries = [
         {
             "poll_id": poll_id,
-            "seat_id": voter.seat_id,
+            "membership_id": voter.seat_id,
             "number": voter.number,
             "stakeholder": voter.stakeholder,
             "role": voter.role,
             "region": voter.region,
             "affiliation": voter.affiliation,
             "available": voter.is_available,
-            "off": OffReason.GONE if voter.is_gone else OffReason.NONE,
+            "exclusion": OffReason.GONE if voter.is_gone else OffReason.NONE,
         }
         for voter in roll.voters
     ]

@@ -15,9 +15,9 @@ from storage.polls.states import PollStatus
 
 
 class AwaitedRow(Model, table=True):
-    """A poll or part whose outcome has been pending from `since` on, and must be declared by `due_at`."""
+    """A poll or item whose outcome has been pending from `since` on, and must be declared by `due_at`."""
 
-    __tablename__ = "awaited"
+    __tablename__ = "pending_outcome"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", index=True)
@@ -27,7 +27,7 @@ class AwaitedRow(Model, table=True):
 
 AWAITED = table(AwaitedRow)
 ANY = in_own_groups(AWAITED)
-"""For `hooks.inbox`."""
+"""The inbox query for pending outcomes in the person's groups."""
 
 
 class PendingOutcome(NamedTuple):
@@ -57,16 +57,16 @@ _IN_GROUP = _PENDING.where(AWAITED.c.group_id == sa.bindparam("group_id"), IS_WH
 
 
 def within(session: Session, group_id: int) -> list[PendingOutcome]:
-    """List a group's pending outcomes, oldest first. Parts are left out."""
+    """List a group's pending outcomes, oldest first. Items are left out."""
     return [PendingOutcome(*row) for row in session.exec(_IN_GROUP, params={"group_id": group_id}).all()]
 
 
 def for_person(session: Session, person_id: int, most: int) -> list[PendingOutcome]:
     """List the pending outcomes in all groups that a person facilitates or coordinates, oldest first."""
-    own_seat = (
+    is_facilitator = (
         (MEMBERSHIP.c.group_id == AWAITED.c.group_id) & (MEMBERSHIP.c.person_id == person_id) & IS_FACILITATOR
     )
-    query = _PENDING.join(MEMBERSHIP, own_seat).where(IS_WHOLE).limit(most)
+    query = _PENDING.join(MEMBERSHIP, is_facilitator).where(IS_WHOLE).limit(most)
     return [PendingOutcome(*row) for row in session.exec(query).all()]
 
 
@@ -79,16 +79,16 @@ def keep(session: Session, poll_id: int, group_id: int, since: datetime, due_at:
 
 
 def keep_parts(session: Session, whole_id: int) -> None:
-    """Mark the closed parts of a multipart poll as pending too, with the poll's dates."""
-    parts = (
+    """Mark the closed items of a multipart poll as pending too, with the poll's dates."""
+    items = (
         sa.select(POLL.c.id, AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at)
         .join_from(POLL, AWAITED, AWAITED.c.poll_id == POLL.c.part_of)
         .where(POLL.c.part_of == whole_id, POLL.c.state == PollStatus.CLOSED)
     )
-    session.exec(sa.insert(AWAITED).from_select(["poll_id", "group_id", "since", "due_at"], parts))
+    session.exec(sa.insert(AWAITED).from_select(["poll_id", "group_id", "since", "due_at"], items))
 
 
 def forget(session: Session, poll_id: int) -> None:
-    """Mark a poll and its parts as no longer pending."""
+    """Mark a poll and its items as no longer pending."""
     ids = select(PollRow.id).where((col(PollRow.id) == poll_id) | (col(PollRow.part_of) == poll_id))
     session.exec(sa.delete(AwaitedRow).where(col(AwaitedRow.poll_id).in_(ids)))

@@ -21,12 +21,12 @@ _PLACEHOLDER: Final = re.compile(r"participant ([0-9]+)")
 
 
 def numbered(participant: int) -> str:
-    """Return the placeholder for a participant's name in the audit log and in a poll's `wording`."""
+    """Return the placeholder for a participant's name in the audit log and in a poll's `audit_question`."""
     return f"participant {participant}"
 
 
 def with_names(session: Session, group_id: int, wording: str) -> str:
-    """Replace the placeholders in a wording with the participants' current names."""
+    """Replace the placeholders in a text with the participants' current names."""
     return _PLACEHOLDER.sub(
         lambda match: audit.name_of(session, group_id, int(match[1])) or match[0], wording
     )
@@ -38,7 +38,7 @@ def recorded_options(poll: PollBase) -> tuple[str, ...]:
 
 
 def forget_name(session: Session, group_id: int, participant: int, pseudonym: str) -> None:
-    """Replace an erased participant's name in the polls about them. Their seats must already have the pseudonym.
+    """Replace an erased participant's name in the polls about them. Their memberships must already have the pseudonym.
 
     Ballots are not affected, because they refer to options by position.
     """

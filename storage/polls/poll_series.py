@@ -12,9 +12,9 @@ from storage.polls.states import PollStatus
 
 
 class PollRepeat(Model, table=True):
-    """The recurrence of a poll, in the time zone `zone`. Intervals are counted from `anchor`, the first occurrence."""
+    """The recurrence of a poll, in its time zone. Intervals are counted from `anchor`, the first occurrence."""
 
-    __tablename__ = "poll_repeat"
+    __tablename__ = "poll_recurrence"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     series: int = Field(index=True)

@@ -12,7 +12,7 @@ class Purpose(Model):
     """What is carried out automatically when a poll passes."""
 
     purpose: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The name that a feature gave to the consequence. Empty if there is none."""
+    """The name under which a feature carries out the result. Empty if there is none."""
     subject: StoredText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
     """What that feature needs to carry it out, such as the key of an entity."""
     people: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
@@ -22,7 +22,7 @@ class Purpose(Model):
     needs_half: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether half of all members must vote, however long the poll is open."""
     failure: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """Why the consequence could not be carried out, as a packed reply."""
+    """Why the result could not be carried out, as a packed reply."""
     failed_at: datetime | None = datetime_column(default=None, nullable=True)
 
     @property

@@ -67,7 +67,7 @@ def voted(session: Session, group_id: int) -> list[VotesGiven]:
         return (
             sa.select(ROLL.c.stakeholder)
             .join_from(POLL, votes, votes.c.poll_id == POLL.c.id)
-            .join(ROLL, (ROLL.c.poll_id == votes.c.poll_id) & (ROLL.c.seat_id == votes.c.seat_id))
+            .join(ROLL, (ROLL.c.poll_id == votes.c.poll_id) & (ROLL.c.seat_id == votes.c.membership_id))
             .where(POLL.c.group_id == group_id, _IS_OPEN, _IS_PROPOSAL)
         )
 
@@ -86,7 +86,7 @@ def with_deadline(session: Session, group_id: int, since: datetime) -> list[Poll
         & (ENTRY.c.kind != "poll.nudged")
     )
     query = (
-        sa.select(POLL, sa.func.count().label("entries"), sa.func.max(ENTRY.c.at).label("changed_at"))
+        sa.select(POLL, sa.func.count().label("entry_count"), sa.func.max(ENTRY.c.at).label("changed_at"))
         .join(ENTRY, about_poll)
         .where(POLL.c.group_id == group_id, POLL.c.closes_at > since, IS_WHOLE)
         .group_by(POLL.c.id)

@@ -23,23 +23,23 @@ if TYPE_CHECKING:
 
 def choices(session: Session, group_id: int, seat_id: int) -> list[RoleMapping]:
     """List the other role mappings that a member can still choose to represent."""
-    seat = memberships.find_member(session, seat_id)
-    if seat is None or not seat.held_by:
+    member = memberships.find_member(session, seat_id)
+    if member is None or not member.held_by:
         return []
-    others = sync_state.roles_of(session, seat.person_id) - {seat.held_by}
+    others = sync_state.roles_of(session, member.person_id) - {member.held_by}
     if not others:
         return []
     voted = (
-        sa.exists().where(each.c.poll_id == POLL.c.id, each.c.seat_id == seat_id)
-        for each in (BALLOT, TURNOUT)
+        sa.exists().where(votes.c.poll_id == POLL.c.id, votes.c.membership_id == seat_id)
+        for votes in (BALLOT, TURNOUT)
     )
     counted = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.state != "open", sa.or_(*voted))
     if session.scalar(counted.limit(1)) is not None:
         return []
     return [
-        mark
-        for mark in role_mappings.list_for_group(session, group_id)
-        if mark.mark in others and mark.stakeholder
+        mapping
+        for mapping in role_mappings.list_for_group(session, group_id)
+        if mapping.mark in others and mapping.stakeholder
     ]
 
 

@@ -1,9 +1,9 @@
 """Secret ballots. Who voted and what they chose are stored apart, linked only by a secret that is later destroyed.
 
-While the poll is open, a ballot is stored under a tag that is computed from the seat and the poll's secret, so that
-its voter can change it. Rows have no timestamp, and their keys reveal no order. When the poll ends, the secret and all
-ballots are deleted, which leaves the turnout and the result. If a ranking ends in a tie, `storage.polls.ties` also
-keeps how often each ranking was cast.
+While the poll is open, a ballot is stored under a tag that is computed from the membership and the poll's secret, so
+that its voter can change it. Rows have no timestamp, and their keys reveal no order. When the poll ends, the secret and
+all ballots are deleted, which leaves the turnout and the result. If a ranking ends in a tie, `storage.polls.ties`
+also keeps how often each ranking was cast.
 
 PostgreSQL keeps every change in its write-ahead log for longer than that. Each choice is therefore encrypted with the
 secret, which is stored in an UNLOGGED table. A server crash empties that table, and `secret_keys.py` restores it.
@@ -66,7 +66,7 @@ def _set_unlogged(_table: sa.Table, connection: sa.Connection, **_options: objec
 
 
 def tag(secret: str, seat_id: int) -> str:
-    """Compute the tag of a seat's ballot. Without the secret, it cannot be traced to the seat."""
+    """Compute the tag of a membership's ballot. Without the secret, it cannot be traced to the membership."""
     return hmac.digest(secret.encode(), f"tag|{seat_id}".encode(), "sha256").hex()
 
 
@@ -79,7 +79,7 @@ class Cipher:
         self._cipher = AESGCM(sha256(f"choice|{secret}".encode()).digest())
 
     def sealed(self, choice: str, tag: str, once: str) -> str:
-        """Encrypt a choice. The nonce is derived from `once`, which must never be reused."""
+        """Encrypt a choice. The nonce is derived from `nonce_seed`, which must never be reused."""
         nonce = sha256(once.encode()).digest()[:NONCE]
         return base64.b64encode(
             nonce + self._cipher.encrypt(nonce, choice.ljust(LENGTH).encode(), tag.encode())
@@ -110,7 +110,7 @@ def _get_secret(session: Session, poll_id: int) -> str:
     """Return the secret of an open poll.
 
     Raises:
-        CommandError: The secret is `lost`. It will soon be restored, or everyone will be asked to vote again.
+        CommandError: The secret is missing. It will soon be restored, or everyone will be asked to vote again.
     """
     secret = secret_of(session, poll_id)
     if secret is None:
@@ -123,12 +123,12 @@ def _get_secret(session: Session, poll_id: int) -> str:
 def cast(
     session: Session, poll_id: int, seat_id: int, choice: str, once: str, *, is_final: bool = False
 ) -> None:
-    """Store the seat's ballot. `once` is a new key. The caller checks that there is no final ballot yet."""
+    """Store the membership's ballot. `nonce_seed` is a new key. The caller checks that there is no final ballot yet."""
     secret = _get_secret(session, poll_id)
     own_tag = tag(secret, seat_id)
     session.exec(
-        insert_or_ignore(session, TurnoutRow, on=("poll_id", "seat_id")),
-        params={"poll_id": poll_id, "seat_id": seat_id, "is_final": is_final},
+        insert_or_ignore(session, TurnoutRow, on=("poll_id", "membership_id")),
+        params={"poll_id": poll_id, "membership_id": seat_id, "is_final": is_final},
     )
     session.exec(
         upsert(session, SecretBallotRow),
@@ -137,16 +137,16 @@ def cast(
 
 
 def remove(session: Session, poll_id: int, seat_id: int) -> None:
-    """Delete a seat's ballot, and the fact that it voted."""
+    """Delete a membership's ballot, and the fact that it voted."""
     own_tag = tag(_get_secret(session, poll_id), seat_id)
-    turnout = col(TurnoutRow.poll_id) == poll_id, col(TurnoutRow.seat_id) == seat_id
+    voter = col(TurnoutRow.poll_id) == poll_id, col(TurnoutRow.seat_id) == seat_id
     ballot = col(SecretBallotRow.poll_id) == poll_id, col(SecretBallotRow.tag) == own_tag
-    session.exec(sa.delete(TurnoutRow).where(*turnout))
+    session.exec(sa.delete(TurnoutRow).where(*voter))
     session.exec(sa.delete(SecretBallotRow).where(*ballot))
 
 
 def move(session: Session, poll_id: int, old_seat_id: int, new_seat_id: int, once: str) -> None:
-    """Move a ballot to another seat. If that seat has a final ballot, the moved one is discarded."""
+    """Move a ballot to another membership. If that membership has a final ballot, the moved one is discarded."""
     choice, was_final = _decrypt(session, poll_id, old_seat_id), is_final(session, poll_id, old_seat_id)
     remove(session, poll_id, old_seat_id)
     if not is_final(session, poll_id, new_seat_id):
@@ -155,14 +155,14 @@ def move(session: Session, poll_id: int, old_seat_id: int, new_seat_id: int, onc
 
 
 def set_final(session: Session, group: int, seat: int) -> None:
-    """Make the seat's ballots in open polls final, because the seat passes to another person."""
+    """Make the membership's ballots in open polls final, because the membership passes to another person."""
     not_ended = select(PollRow.id).where(PollRow.group_id == group, col(PollRow.ended_at).is_(None))
     own = col(TurnoutRow.poll_id).in_(not_ended), col(TurnoutRow.seat_id) == seat
     session.exec(sa.update(TurnoutRow).where(*own).values(is_final=True))
 
 
 def is_final(session: Session, poll_id: int, seat_id: int) -> bool:
-    """Return whether the seat has a ballot that nobody can read or change."""
+    """Return whether the membership has a ballot that nobody can read or change."""
     query = select(TurnoutRow.is_final).where(TurnoutRow.poll_id == poll_id, TurnoutRow.seat_id == seat_id)
     return bool(session.exec(query).first())
 
@@ -183,8 +183,8 @@ def _decrypt(session: Session, poll_id: int, seat_id: int) -> str:
         return ""
     own_tag = tag(secret, seat_id)
     own = SecretBallotRow.poll_id == poll_id, SecretBallotRow.tag == own_tag
-    sealed = session.exec(select(SecretBallotRow.choice).where(*own)).first()
-    return Cipher(secret).opened(sealed, own_tag) if sealed else ""
+    ciphertext = session.exec(select(SecretBallotRow.choice).where(*own)).first()
+    return Cipher(secret).opened(ciphertext, own_tag) if ciphertext else ""
 
 
 def all_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
@@ -199,8 +199,8 @@ def all_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
     ballots = select(SecretBallotRow.tag, SecretBallotRow.choice).where(SecretBallotRow.poll_id == poll_id)
     with session.exec(voters.where(TURNOUT.c.poll_id == poll_id).order_by(TURNOUT.c.seat_id)) as rows:
         for chunk in rows.partitions(CHUNK):
-            stakeholders = {tag(secret, seat_id): stakeholder for seat_id, stakeholder in chunk}
-            # Sorted, so that a server that logs parameters does not see the tags in the order of the seats.
+            stakeholders = {tag(secret, membership_id): stakeholder for membership_id, stakeholder in chunk}
+            # Sorted, so that a server that logs parameters does not see the tags in the order of the memberships.
             query = ballots.where(col(SecretBallotRow.tag).in_(sorted(stakeholders)))
             choices = dict(session.exec(query).all())
             for own_tag, stakeholder in stakeholders.items():

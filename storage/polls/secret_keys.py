@@ -33,18 +33,18 @@ def keep(database: Database, connection: Any) -> bool:
     This also removes the secrets of ended polls from the file. `connection` must be in autocommit mode.
     """
     with _lock_file(database) as file:
-        kept, stored = _read(file), _fetch_secrets(connection)
-        if missing := kept.keys() - stored.keys():
-            for poll in missing:
-                connection.execute(_RESTORE, {"poll": int(poll), "secret": kept[poll]})
+        backup, stored = _read(file), _fetch_secrets(connection)
+        if missing := backup.keys() - stored.keys():
+            for poll_id in missing:
+                connection.execute(_RESTORE, {"poll": int(poll_id), "secret": backup[poll_id]})
             stored = _fetch_secrets(connection)
-        if stored != kept:
+        if stored != backup:
             _write(file, stored)
-        return stored != kept
+        return stored != backup
 
 
 def _fetch_secrets(connection: Any) -> dict[str, str]:
-    return {str(poll): secret for poll, secret in connection.execute(_SELECT_ALL).fetchall()}
+    return {str(poll_id): secret for poll_id, secret in connection.execute(_SELECT_ALL).fetchall()}
 
 
 @contextmanager
@@ -58,9 +58,9 @@ def _lock_file(database: Database) -> Iterator[int]:
 
 
 def _read(file: int) -> Mapping[str, str]:
-    written = os.pread(file, os.fstat(file).st_size, 0).strip(b"\0 ")
+    content = os.pread(file, os.fstat(file).st_size, 0).strip(b"\0 ")
     try:
-        secrets = json.loads(written) if written else {}
+        secrets = json.loads(content) if content else {}
     except ValueError:  # A power cut in the middle of a write.
         return {}
     return secrets if isinstance(secrets, dict) else {}

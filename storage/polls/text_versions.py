@@ -1,7 +1,7 @@
 """Text versions. A ballot stores a digest of the texts that its voter read, and counts while its poll lists it.
 
 Everyone reads the original text, and the card in the group's language. A voter also reads the translation into their
-own language, if there is one, so a poll lists one digest per language. A part is read with its poll's heading.
+own language, if there is one, so a poll lists one digest per language. An item is read with its poll's heading.
 
 A button does not know who will click it, so it carries one digest of the poll's texts in all languages.
 """
@@ -24,8 +24,8 @@ from sqlmodel import Field
 
 from bot.frozen import frozen
 from storage.db.base import Model, StoredStrings, StoredText, enum, strings_column
-from storage.polls import translations as in_languages
 from storage.polls.states import PollStatus
+from storage.polls.translations import Translations, parse_translations
 
 EVERYBODY: Final = ""
 """The language code for the texts that all voters read."""
@@ -69,7 +69,7 @@ class Readings:
     def after(self, current: Mapping[str, str], shown: str, changed: str | None) -> Readings:
         """Return the digests after an edit.
 
-        `changed` is the language whose readers must vote again, `EVERYBODY` for all voters, or None for none.
+        `changed` is the language whose readers must vote again, `ALL_LANGUAGES` for all voters, or None for none.
         """
         if changed == EVERYBODY:
             return Readings(current, {}, {shown: ()})
@@ -87,22 +87,22 @@ class Readings:
         return Readings(current, older, {shown: (), **buttons})
 
 
-@lru_cache(maxsize=1024)  # Many people read the same poll, and its hundred parts.
+@lru_cache(maxsize=1024)  # Many people read the same poll, and its hundred items.
 def read(stored: str) -> Readings:
-    """Parse the `readings` column, which is empty until the poll opens."""
+    """Parse the `text_versions` column, which is empty until the poll opens."""
     return Readings(**json.loads(stored)) if stored else Readings({}, {}, {})
 
 
 def write(readings: Readings) -> str:
-    """Serialize digests for the `readings` column."""
+    """Serialize digests for the `text_versions` column."""
     return _as_stored({"current": readings.current, "older": readings.older, "shown": readings.shown})
 
 
 class Asked(Model):
     """The texts of a poll, other than its question, that are only stored and shown.
 
-    To add one, declare it here and in `Asked` in `commands/polls/commands.py`. It can then be entered and edited, and
-    appears in the audit log, in the details and on the web page.
+    To add one, declare it here and as a parameter of the poll commands. It can then be entered and edited,
+    and appears in the audit log, in the details and on the web page.
     """
 
     text: StoredText = ""
@@ -120,7 +120,7 @@ class Texts(Asked):
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
     part: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The number that a part has in the text, such as "35.2". Empty unless this is a part."""
+    """The number that an item has in the text, such as "35.2". Empty unless this is an item."""
     state: PollStatus = enum(PollStatus)
     question: StoredText
     options: StoredStrings = strings_column()
@@ -128,12 +128,12 @@ class Texts(Asked):
     translations: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The texts in other languages, as JSON: see `translations.py`."""
     readings: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The digests of the texts for which votes count, as JSON: see `Readings`."""
+    """The digests of the texts for which votes count, as JSON: see `TextVersions`."""
 
     @property
-    def translated(self) -> in_languages.Translations:
+    def translated(self) -> Translations:
         """The texts in other languages."""
-        return in_languages.read(self.translations)
+        return parse_translations(self.translations)
 
     @property
     def digests(self) -> Readings:

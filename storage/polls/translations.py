@@ -29,17 +29,17 @@ class Said(TypedDict):
 Translations = Mapping[str, Said]
 """By language."""
 TranslatedText = Annotated[str, SkipValidation]
-"""The field of a read model for one of `columns`. Validation would turn a `Translated` into a plain string."""
+"""A field for one of `make_translated_columns`. Validation would turn a `Translated` into a plain string."""
 _Name = Literal["question", "text"]
 _END: Final = "\n"
-"""Separates the translations from the original in `columns`. The stored JSON contains no line break."""
+"""Separates the translations from the original in `make_translated_columns`. The stored JSON contains no line break."""
 
 
 @lru_cache(maxsize=256)  # Many people read the same poll.
 def read(stored: str) -> Translations:
     """Parse the `translations` column."""
-    found: Translations = json.loads(stored or "{}")
-    return found
+    parsed: Translations = json.loads(stored or "{}")
+    return parsed
 
 
 def write(translations: Translations) -> str:
@@ -88,7 +88,7 @@ class _TranslatedText(TypeDecorator[str]):
 
     def result_processor(self, dialect: sa.Dialect, coltype: object) -> Callable[[str], str]:
         def parse(value: str) -> str:
-            stored, _, first = value.partition(_END)
-            return _make_translated(first, self.name, read(stored)) if stored else first
+            stored, _, original = value.partition(_END)
+            return _make_translated(original, self.name, read(stored)) if stored else original
 
         return parse

@@ -1,10 +1,10 @@
 """Voter rolls: who can vote in a poll, fixed when it opens.
 
-An entry is a snapshot of a seat, so joining, leaving and changing stakeholder group do not affect an open poll. The
-person is looked up through the seat, so an invited member can vote once they arrive. Anyone who stops taking part
-stays on the roll, with the reason in `off`.
+An entry is a snapshot of a membership, so joining, leaving and changing stakeholder group do not affect an open poll.
+The person is looked up through the membership, so an invited member can vote once they arrive. Anyone who stops taking
+part stays on the roll, with the reason in `exclusion`.
 
-A part uses the roll of its multipart poll. It has entries only for those who recused themselves from that part alone.
+An item uses the roll of its multipart poll. It has entries only for those who recused themselves from that item alone.
 """
 
 from collections import Counter
@@ -34,14 +34,14 @@ from storage.polls.states import OffReason
 
 
 class RollRow(Model, table=True):
-    """One seat on the voter roll of one poll."""
+    """One membership on the voter roll of one poll."""
 
-    __tablename__ = "roll"
+    __tablename__ = "roll_entry"
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     seat_id: int = personal_column(
-        Text("places on rolls"), kept=True, foreign_key="seat.id", primary_key=True
+        Text("places on rolls"), kept=True, foreign_key="membership.id", primary_key=True
     )
     number: int
     stakeholder: StoredText
@@ -52,7 +52,7 @@ class RollRow(Model, table=True):
     """False if the member is away for the whole poll."""
     off: OffReason = enum(OffReason, default=OffReason.NONE, sa_column_kwargs={"server_default": ""})
     off_seq: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
-    """The audit entry that explains `off`, or 0."""
+    """The audit entry that explains `exclusion`, or 0."""
     stands_for: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """The participant for whom this alternate votes, or 0."""
     roles: StoredStrings = strings_column(sa_column_kwargs={"server_default": "[]"})
@@ -63,39 +63,41 @@ ROLL = table(RollRow)
 ON_ROLL = ROLL.c.off == OffReason.NONE
 """The entries that take part, including alternates."""
 # `polls.py` imports this module, so its table is only named here.
-_POLL = sa.table("poll", *(sa.column(name, sa.Integer) for name in ("id", "part_of", "group_id"))).alias(
+_POLL = sa.table("poll", *(sa.column(name, sa.Integer) for name in ("id", "parent_id", "group_id"))).alias(
     "roll_poll"
 )
-_ASIDE, _NUMBERED = ROLL.alias("aside"), MEMBERSHIP.alias("numbered")
+_ASIDE, _NUMBERED = ROLL.alias("item_entry"), MEMBERSHIP.alias("numbered")
 
 
 def roll_id(poll_id: int | sa.ColumnElement[int]) -> sa.ScalarSelect[int]:
-    """Select the id of the poll whose roll applies: the multipart poll for a part, and otherwise the poll itself."""
-    whole = func.coalesce(_POLL.c.part_of, _POLL.c.id)
-    return sa.select(whole).where(_POLL.c.id == poll_id).scalar_subquery()
+    """Select the id of the poll whose roll applies: the multipart poll for an item, and otherwise the poll itself."""
+    owner_id = func.coalesce(_POLL.c.parent_id, _POLL.c.id)
+    return sa.select(owner_id).where(_POLL.c.id == poll_id).scalar_subquery()
 
 
 def places_of(poll_id: int | sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
-    """Build the condition for a poll's roll. A part's own entries override those of its multipart poll."""
+    """Build the condition for a poll's roll. An item's own entries override those of its multipart poll."""
     has_own = sa.exists().where(_ASIDE.c.poll_id == poll_id, _ASIDE.c.seat_id == ROLL.c.seat_id)
     return ROLL.c.poll_id.in_([poll_id, roll_id(poll_id)]) & ((ROLL.c.poll_id == poll_id) | ~has_own)
 
 
 def has_number(poll_id: int, number: int) -> sa.ColumnElement[bool]:
-    """Build the condition for a participant's entries. It goes through seats, as the roll has no index on numbers."""
+    """Build the condition for a participant's entries. It uses memberships, as the roll has no index on numbers."""
     group_id = sa.select(_POLL.c.group_id).where(_POLL.c.id == poll_id).scalar_subquery()
-    seats = sa.select(_NUMBERED.c.id).where(_NUMBERED.c.group_id == group_id, _NUMBERED.c.number == number)
-    return ROLL.c.seat_id.in_(seats)
+    membership_ids = sa.select(_NUMBERED.c.id).where(
+        _NUMBERED.c.group_id == group_id, _NUMBERED.c.number == number
+    )
+    return ROLL.c.seat_id.in_(membership_ids)
 
 
 def stepped_aside(part_id: sa.ColumnElement[int], seat_id: int | sa.ColumnElement[int]) -> sa.Exists:
-    """Build the condition that a seat is recused from this part alone."""
+    """Build the condition that a membership is recused from this item alone."""
     own = _ASIDE.c.poll_id == part_id, _ASIDE.c.seat_id == seat_id
     return sa.exists().where(*own).correlate_except(_ASIDE)
 
 
 class Size(NamedTuple):
-    """The number of seats that a stakeholder group has on a roll, and how many of them are available."""
+    """The number of voters that a stakeholder group has on a roll, and how many of them are available."""
 
     stakeholder: str
     seats: int
@@ -126,7 +128,7 @@ Moment = datetime | sa.ColumnElement[datetime]
 
 
 def is_away(seat_id: sa.ColumnElement[int], opens: Moment, closes: Moment) -> sa.ColumnElement[bool]:
-    """Build the condition that a seat is away for a whole period."""
+    """Build the condition that a membership is away for a whole period."""
     return sa.exists().where(
         ABSENCE.c.seat_id == seat_id, ABSENCE.c.since <= opens, ABSENCE.c.until >= closes
     )
@@ -140,7 +142,7 @@ def _can_vote(group_id: int) -> sa.ColumnElement[bool]:
 
 
 def sizes_now(session: Session, group_id: int, opens: datetime, closes: datetime) -> list[Size]:
-    """Return the sizes of the roll that `freeze` would store now."""
+    """Return the sizes of the roll of a poll that opens now."""
     available = func.sum(sa.case((is_away(MEMBERSHIP.c.id, opens, closes), 0), else_=1))
     name = (
         sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id).scalar_subquery()
@@ -161,7 +163,7 @@ def count_eligible_voters(session: Session, group_id: int) -> Counter[str]:
 def electorate(session: Session, group_id: int, opens: datetime, closes: datetime, new_from: datetime) -> int:
     """Count the members on whom the quorum is based.
 
-    Members who admitted themselves since `new_from` are left out. Members who were removed or made observers since
+    Members who admitted themselves since `new_since` are left out. Members who were removed or made observers since
     then still count, so that nobody can decide alone by sending the others away.
     """
     was_removed = MEMBERSHIP.c.removed & (MEMBERSHIP.c.until > new_from)
@@ -171,7 +173,8 @@ def electorate(session: Session, group_id: int, opens: datetime, closes: datetim
     lost_vote = ~MEMBERSHIP.c.pending & ~GONE & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
     query = select(func.count()).where(
         MEMBERSHIP.c.group_id == group_id,
-        MEMBERSHIP.c.number > 0,  # Always true. It selects the index that reads seats in their stored order.
+        MEMBERSHIP.c.number
+        > 0,  # Always true. It selects the index that reads memberships in their stored order.
         ~is_new(new_from),
         (_can_vote(group_id) & ~is_away(MEMBERSHIP.c.id, opens, closes)) | lost_vote,
     )
@@ -184,13 +187,13 @@ def electorate(session: Session, group_id: int, opens: datetime, closes: datetim
 def _insert_voters(
     poll_id: int, group_id: int, opens: datetime, closes: datetime, *conditions: sa.ColumnElement[bool]
 ) -> sa.Insert:
-    """Build the statement that copies the seats that can vote now onto a roll."""
+    """Build the statement that copies the memberships that can vote now onto a roll."""
     roles = sa.type_coerce(ACCOUNT.c.roles, sa.Text)
     of_accounts = sa.select(roles).where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
     most_roles = of_accounts.order_by(func.length(roles).desc()).limit(1).scalar_subquery()
     columns = {
         "poll_id": sa.literal(poll_id),
-        "seat_id": MEMBERSHIP.c.id,
+        "membership_id": MEMBERSHIP.c.id,
         "number": MEMBERSHIP.c.number,
         "stakeholder": _STAKEHOLDER_NAME,
         "role": MEMBERSHIP.c.role,
@@ -212,14 +215,14 @@ def admit(
     session: Session, poll_id: int, group_id: int, opens: datetime, closes: datetime, number: int
 ) -> RollEntry | None:
     """Add a participant to a frozen roll. Return None if they are already on it or cannot vote."""
-    # Compare numbers: a member who left and rejoined has a new seat.
+    # Compare numbers: a member who left and rejoined has a new membership.
     is_listed = sa.exists().where(ROLL.c.poll_id == poll_id, has_number(poll_id, number))
     query = _insert_voters(poll_id, group_id, opens, closes, MEMBERSHIP.c.number == number, ~is_listed)
     return by_number(session, poll_id, number) if session.exec(query).rowcount else None
 
 
 def remove(session: Session, poll_id: int, seat_id: int) -> None:
-    """Delete a seat's roll entry. The caller has already deleted or moved its ballot."""
+    """Delete a membership's roll entry. The caller has already deleted or moved its ballot."""
     session.exec(sa.delete(RollRow).where(col(RollRow.poll_id) == poll_id, col(RollRow.seat_id) == seat_id))
 
 
@@ -235,19 +238,19 @@ def by_number(session: Session, poll_id: int, number: int) -> RollEntry | None:
 
 
 def of_seat(session: Session, poll_id: int, seat_id: int) -> RollEntry | None:
-    """Return a seat's entry. For a part, this is its entry on the roll of the multipart poll."""
+    """Return a membership's entry. For an item, this is its entry on the roll of the multipart poll."""
     row = session.exec(_PLACES.where(RollRow.poll_id == roll_id(poll_id), RollRow.seat_id == seat_id)).first()
     return RollEntry(*row) if row else None
 
 
 def stakeholder_of(session: Session, poll_id: int, seat_id: int) -> str:
-    """Return the stakeholder group that a seat represents in a poll, or "" for none."""
-    place = of_seat(session, poll_id, seat_id)
-    return place.stakeholder if place else ""
+    """Return the stakeholder group that a membership represents in a poll, or "" for none."""
+    entry = of_seat(session, poll_id, seat_id)
+    return entry.stakeholder if entry else ""
 
 
 def seat_on_roll(session: Session, poll_id: int, number: int) -> int | None:
-    """Return the seat with which a participant takes part, or None if they do not."""
+    """Return the membership with which a participant takes part, or None if they do not."""
     query = select(RollRow.seat_id).where(RollRow.poll_id == poll_id, has_number(poll_id, number), ON_ROLL)
     return session.exec(query).first()
 
@@ -265,7 +268,7 @@ def participants(session: Session, poll_id: int) -> list[RollSection]:
 
 
 def shared_region(session: Session, poll_id: int, number: int, least: int) -> str | None:
-    """Return a participant's region, if they take part and at least `least` people from there do."""
+    """Return a participant's region, if they take part and at least `min_voters` people from there do."""
     query = (
         sa.select(MEMBERSHIP.c.region)
         .join(ROLL, ROLL.c.seat_id == MEMBERSHIP.c.id)
@@ -277,7 +280,7 @@ def shared_region(session: Session, poll_id: int, number: int, least: int) -> st
 
 
 def established(session: Session, poll_id: int, new_from: datetime) -> list[int]:
-    """List the participants who take part, except those who admitted themselves since `new_from`."""
+    """List the participants who take part, except those who admitted themselves since `new_since`."""
     query = sa.select(ROLL.c.number).join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL.c.seat_id)
     return list(session.scalars(query.where(ROLL.c.poll_id == poll_id, ON_ROLL, ~is_new(new_from))))
 

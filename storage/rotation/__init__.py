@@ -1,0 +1,1 @@
+"""Rotations, their eligible members and their turns."""

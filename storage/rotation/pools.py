@@ -28,9 +28,9 @@ from storage.rotation.rotations import Rotation, numbers
 class StandingRow(Model, table=True):
     """Whether a participant has opted out of a rotation, and since when. Anyone without a row takes part."""
 
-    __tablename__ = "rota_standing"
+    __tablename__ = "rotation_opt_out"
 
-    rota_id: int = Field(foreign_key="rota.id", primary_key=True)
+    rota_id: int = Field(foreign_key="rotation.id", primary_key=True)
     participant: int = personal_column(Text("rotations that you stayed out of"), kept=True, primary_key=True)
     out: bool
     since: datetime = datetime_column()
@@ -80,15 +80,15 @@ def members(session: Session, rota: Rotation, at: datetime, only: int | None = N
 
     Args:
         session: The session.
-        rota: The rotation, which need not be stored yet.
-        at: The current time. Absences that have ended by then are left out.
-        only: A participant number. If it is given, nobody else is read.
+        rotation: The rotation, which need not be stored yet.
+        now: The current time. Absences that have ended by then are left out.
+        only_number: A participant number. If it is given, nobody else is read.
     """
     named = numbers(rota.people)
-    seats = [MEMBERSHIP.c.group_id == rota.group_id]
+    conditions = [MEMBERSHIP.c.group_id == rota.group_id]
     if only is not None:
-        seats.append(MEMBERSHIP.c.number == only)
-    standing = (STANDING.c.rota_id == rota.id) & (STANDING.c.participant == MEMBERSHIP.c.number)
+        conditions.append(MEMBERSHIP.c.number == only)
+    has_opt_out = (STANDING.c.rota_id == rota.id) & (STANDING.c.participant == MEMBERSHIP.c.number)
     query = (
         sa.select(
             MEMBERSHIP.c.number,
@@ -99,8 +99,8 @@ def members(session: Session, rota: Rotation, at: datetime, only: int | None = N
             sa.func.coalesce(STANDING.c.out, sa.false()),
             sa.case((IS_UNREACHABLE, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
         )
-        .outerjoin_from(MEMBERSHIP, STANDING, standing)
-        .where(*seats, IS_ACTIVE, MEMBERSHIP.c.votes, MEMBERSHIP.c.role != Role.OBSERVER.value)
+        .outerjoin_from(MEMBERSHIP, STANDING, has_opt_out)
+        .where(*conditions, IS_ACTIVE, MEMBERSHIP.c.votes, MEMBERSHIP.c.role != Role.OBSERVER.value)
         .where(sa.exists().where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id))
         .order_by(MEMBERSHIP.c.number)
     )
@@ -111,42 +111,48 @@ def members(session: Session, rota: Rotation, at: datetime, only: int | None = N
         stakeholder = STAKEHOLDER.alias()
         has_stakeholders = sa.exists().where(stakeholder.c.group_id == rota.group_id, ~stakeholder.c.closed)
         query = query.where(is_established, MEMBERSHIP.c.stakeholder_id.is_not(None) | ~has_stakeholders)
-    found = {row.number: PoolMember(*row) for row in session.exec(query).all()}
+    members = {row.number: PoolMember(*row) for row in session.exec(query).all()}
     if named:
-        found = {number: each._replace(stakeholder=0, region="") for number, each in found.items()}
+        members = {number: member._replace(stakeholder=0, region="") for number, member in members.items()}
 
     absences = (
         sa.select(MEMBERSHIP.c.number, ABSENCE.c.since, ABSENCE.c.until)
         .join_from(ABSENCE, MEMBERSHIP, MEMBERSHIP.c.id == ABSENCE.c.seat_id)
-        .where(*seats, IS_CURRENT, ABSENCE.c.until > at)
+        .where(*conditions, IS_CURRENT, ABSENCE.c.until > at)
         .order_by(ABSENCE.c.since)
     )
     for number, since, until in session.exec(absences).all():
-        if number in found:
-            found[number] = found[number]._replace(away=(*found[number].away, (since, until)))
-    return found
+        if number in members:
+            members[number] = members[number]._replace(away=(*members[number].away, (since, until)))
+    return members
 
 
 def member(session: Session, rota: Rotation, at: datetime, number: int) -> PoolMember | None:
-    """Return one participant as `members` would, or None if they are not eligible."""
+    """Return one participant as `get_pool_members` would, or None if they are not eligible."""
     return members(session, rota, at, number).get(number)
 
 
 def set_opt_out(session: Session, rota_id: int, participant: int, at: datetime, *, out: bool) -> None:
-    """Opt a participant out of a rotation, or back in, starting at `at`."""
+    """Opt a participant out of a rotation, or back in, starting at `now`."""
     session.exec(
         upsert(session, StandingRow),
-        params={"rota_id": rota_id, "participant": participant, "out": out, "since": at},
+        params={"rotation_id": rota_id, "participant": participant, "is_opted_out": out, "since": at},
     )
 
 
 def give_back(session: Session, group_id: int) -> None:
     """Remove all temporary roles in a group."""
-    lent = col(MembershipRow.group_id) == group_id, col(MembershipRow.lent_role).is_not(None)
-    session.exec(sa.update(MembershipRow).where(*lent).values(lent_role=None, lent_until=None))
+    has_role = col(MembershipRow.group_id) == group_id, col(MembershipRow.lent_role).is_not(None)
+    session.exec(
+        sa.update(MembershipRow).where(*has_role).values(temporary_role=None, temporary_role_until=None)
+    )
 
 
 def lend(session: Session, group_id: int, participant: int, lent_role: Role, lent_until: datetime) -> None:
     """Give a current member a temporary role until a given time."""
-    seat = col(MembershipRow.group_id) == group_id, col(MembershipRow.number) == participant, IS_CURRENT
-    session.exec(sa.update(MembershipRow).where(*seat).values(lent_role=lent_role, lent_until=lent_until))
+    is_member = col(MembershipRow.group_id) == group_id, col(MembershipRow.number) == participant, IS_CURRENT
+    session.exec(
+        sa.update(MembershipRow)
+        .where(*is_member)
+        .values(temporary_role=lent_role, temporary_role_until=lent_until)
+    )

@@ -16,9 +16,9 @@ from storage.groups.tables import IS_COORDINATOR, in_own_groups
 
 
 class Rotation(Model, table=True):
-    """A rotation of a role. Lists of numbers are stored as text: see `numbers` and `joined`."""
+    """A rotation of a role. Lists of numbers are stored as text: see `parse_numbers` and `format_numbers`."""
 
-    __tablename__ = "rota"
+    __tablename__ = "rotation"
     __table_args__ = (sa.UniqueConstraint("group_id", "number"),)
 
     id: int = Field(default=None, primary_key=True)
@@ -39,7 +39,7 @@ class Rotation(Model, table=True):
     created_at: datetime = datetime_column()
     ended: bool = False
     badge: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The address of a role or user group that moves with each turn, and `badge_name`: "@facilitator"."""
+    """The address of a role or user group that moves with each turn. `platform_role_name` is like "@facilitator"."""
     badge_name: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     people: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants, if they were named individually. Otherwise `pool` applies."""
@@ -54,7 +54,7 @@ class Rotation(Model, table=True):
     draw_limit: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """How many people of one organisation may have a turn before everyone else has had one, or 0 for no limit."""
     draw_together: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The participants of each organisation that exceeds `draw_limit`, one organisation on each line."""
+    """The participants of each organisation that exceeds `affiliation_limit`, one organisation on each line."""
 
     @property
     def short(self) -> str:
@@ -102,7 +102,7 @@ def list_rotations(session: Session, group_id: int) -> list[Rotation]:
 
 def list_active(session: Session, group_id: int) -> list[Rotation]:
     """List a group's rotations that have not ended, oldest first."""
-    return [rota for rota in list_rotations(session, group_id) if not rota.ended]
+    return [rotation for rotation in list_rotations(session, group_id) if not rotation.ended]
 
 
 class Undelivered(NamedTuple):
@@ -116,7 +116,7 @@ class Undelivered(NamedTuple):
 
 _IS_REFUSED = (OUTBOX.c.address == ROTA.c.badge) & GIVEN_UP & ~ROTA.c.ended
 BADGE_REFUSED = in_own_groups(ROTA, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
-"""For `hooks.inbox`."""
+"""The inbox query for platform roles that could not be assigned, in the groups that the person coordinates."""
 
 
 def refused_badges(session: Session, group_id: int) -> list[Undelivered]:

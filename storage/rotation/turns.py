@@ -23,13 +23,13 @@ class TurnStatus(StrEnum):
     """The status of a turn."""
 
     PLANNED = "planned"
-    """Who has it may still change with the order."""
+    """Its holder may still change with the order."""
     GIVEN = "given"
-    """They were asked, and keep it unless somebody does something."""
+    """Its holder was notified, and keeps it unless someone intervenes."""
     RUNNING = "running"
     OVER = "over"
     SKIPPED = "skipped"
-    """Nobody had it when it came, or a coordinator left it out."""
+    """It had no holder when it was due, or a coordinator skipped it."""
     CANCELLED = "cancelled"
     """The rotation ended before it began."""
 
@@ -40,10 +40,10 @@ class AssigneeStatus(StrEnum):
     ASKED = "asked"
     CONFIRMED = "confirmed"
     AWAY = "away"
-    """They have a turn that runs, and are away: the backup can take it."""
+    """They are away during their running turn, so the backup can take it."""
     DECLINED = "declined"
     REFUSED = "refused"
-    """They were only the backup, and said no."""
+    """They were only the backup, and declined."""
     SWAPPED = "swapped"
     TAKEN = "taken"
     """They did not answer, and the backup took it."""
@@ -59,15 +59,15 @@ _HOLDS: Final = (AssigneeStatus.ASKED, AssigneeStatus.CONFIRMED, AssigneeStatus.
 class TurnBase(Model):
     """The columns of a turn.
 
-    `deputy` is the participant number of the backup, or 0. `sequence` is the revision number for calendars. While a
-    swap is pending, `swap_by` has asked `swap_with` to take the turn, in return for the turn `swap_for` if there is
-    one. Otherwise both are 0.
+    `backup_number` is the participant number of the backup, or 0. `sequence` is the revision number for calendars.
+    While a swap is pending, `swap_by` has asked `swap_with` to take the turn, in return for the turn `swap_turn_id` if
+    there is one. Otherwise both are 0.
     """
 
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    rota_id: int = Field(foreign_key="rota.id")
+    rota_id: int = Field(foreign_key="rotation.id")
     number: int
     starts_at: datetime = datetime_column()
     ends_at: datetime = datetime_column()
@@ -81,12 +81,12 @@ class TurnBase(Model):
 
 
 class TurnRow(TurnBase, table=True):
-    """A turn of a rotation. Use `to_change` to modify one."""
+    """A turn of a rotation. Use `edit_turn` to modify one."""
 
     __tablename__ = "turn"
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
-        sa.UniqueConstraint("rota_id", "starts_at"),
+        sa.UniqueConstraint("rotation_id", "starts_at"),
         sa.Index("ix_turn_group_end", "group_id", "ends_at"),
         sa.Index("ix_turn_group_state", "group_id", "state"),
     )
@@ -107,7 +107,7 @@ class HolderBase(Model):
 class HolderRow(HolderBase, table=True):
     """The assignment of a participant to a turn, past or present."""
 
-    __tablename__ = "turn_holder"
+    __tablename__ = "turn_assignment"
 
 
 class Assignee(HolderBase, ReadModel):
@@ -123,7 +123,7 @@ class Assignee(HolderBase, ReadModel):
 
 
 class Turn(TurnBase, ReadModel):
-    """A turn with its rotation and group. `people` are its past and present holders, in order of assignment."""
+    """A turn with its rotation and group. `assignees` are its past and present holders, in order of assignment."""
 
     role: str
     rota_key: str
@@ -145,22 +145,28 @@ class Turn(TurnBase, ReadModel):
     @property
     def holders(self) -> list[Assignee]:
         """The present holders."""
-        return [each for each in self.people if each.has_it]
+        return [assignee for assignee in self.people if assignee.has_it]
 
     @property
     def former(self) -> Assignee | None:
         """The holder who lost it most recently, or None."""
-        gone = (each for each in self.people if not each.has_it and each.state != AssigneeStatus.REFUSED)
-        return max(gone, key=lambda each: each.since, default=None)
+        former_holders = (
+            assignee
+            for assignee in self.people
+            if not assignee.has_it and assignee.state != AssigneeStatus.REFUSED
+        )
+        return max(former_holders, key=lambda assignee: assignee.since, default=None)
 
     def place(self, participant: int) -> Assignee | None:
         """Return a participant's latest assignment to this turn, or None."""
-        return next((each for each in reversed(self.people) if each.participant == participant), None)
+        return next(
+            (assignee for assignee in reversed(self.people) if assignee.participant == participant), None
+        )
 
     def holder(self, participant: int) -> Assignee | None:
         """Return a participant's assignment if they hold the turn now, or None."""
-        place = self.place(participant)
-        return place if place and place.has_it else None
+        assignment = self.place(participant)
+        return assignment if assignment and assignment.has_it else None
 
 
 TURN, HOLDER = table(TurnRow), table(HolderRow)
@@ -168,10 +174,10 @@ _TURNS = (
     sa.select(
         TURN,
         ROTA.c.role,
-        ROTA.c.key.label("rota_key"),
-        GROUP.c.name.label("group"),
+        ROTA.c.key.label("rotation_key"),
+        GROUP.c.name.label("group_name"),
         GROUP.c.zone,
-        name_column(TURN.c.group_id, TURN.c.deputy).label("backup"),
+        name_column(TURN.c.group_id, TURN.c.deputy).label("backup_name"),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
     .join_from(TURN, ROTA, (ROTA.c.id == TURN.c.rota_id) & (ROTA.c.group_id == TURN.c.group_id))
@@ -245,7 +251,7 @@ _AROUND = _select_turns(
 
 
 def around(session: Session, person_id: int, at: datetime) -> list[Turn]:
-    """List the turns in a person's groups that end after `at` and are assigned, running or offered for a swap."""
+    """List the turns in a person's groups that end after `now` and are assigned, running or offered for a swap."""
     return _list_turns(session, _AROUND, person_id=person_id, at=at)
 
 
@@ -267,7 +273,7 @@ def by_number(session: Session, group_id: int, number: int) -> Turn | None:
 
 
 def in_states(*states: TurnStatus) -> sa.Select[Any]:
-    """Build the query for `hooks.inbox` that finds turns with one of these statuses."""
+    """Build the inbox query for turns with one of these statuses in the person's groups."""
     return in_own_groups(TURN, TURN.c.state.in_(states))
 
 
@@ -320,4 +326,4 @@ def unplan(session: Session, turn_id: int) -> None:
 def no_swap(session: Session, turn_id: int) -> None:
     """Cancel the swap requests that offer this turn or ask for it in return."""
     involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_for) == turn_id)
-    session.exec(sa.update(TurnRow).where(involved).values(swap_by=0, swap_with=0, swap_for=None))
+    session.exec(sa.update(TurnRow).where(involved).values(swap_by=0, swap_with=0, swap_turn_id=None))

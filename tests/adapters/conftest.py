@@ -33,13 +33,13 @@ async def allowing(story_url: str) -> AsyncIterator[Site]:
 
 
 @pytest.fixture
-async def town(story_url: str) -> AsyncIterator[Town]:
+async def discord_bot(story_url: str) -> AsyncIterator[Town]:
     discord = Discord()
     await discord.start()
-    town = Town(discord, story_url, Kept(), TownClock())
-    await town.starts()
-    yield town
-    await town.stops()
+    discord_bot = Town(discord, story_url, Kept(), TownClock())
+    await discord_bot.starts()
+    yield discord_bot
+    await discord_bot.stops()
     await discord.stop()
     assert discord.wrong == []
 

@@ -1,14 +1,18 @@
-"""The same people on the console, on the loopback Slack and on the loopback Discord. They come and go, and get and
-lose the role @ngo. The platform is only asked when a test says so (`look`)."""
+"""Drivers that run one membership scenario on the console, loopback Slack or loopback Discord.
+
+Users join and leave the channel, and gain and lose the role @ngo. Member sync runs only when a test advances time.
+"""
 
 from __future__ import annotations
-
-from abc import ABC, abstractmethod
-from collections.abc import AsyncIterator, Mapping
-from dataclasses import dataclass, field
+from abc import ABC
+from abc import abstractmethod
+from collections.abc import AsyncIterator
+from collections.abc import Mapping
+from dataclasses import dataclass
+from dataclasses import field
 from datetime import timedelta
-from typing import Any, ClassVar
-
+from typing import Any
+from typing import ClassVar
 from adapters.console.gateway import PLATFORM
 from adapters.console.simulation import pass_time
 from adapters.console.users import account
@@ -20,24 +24,30 @@ from bot.jobs.member_sync import MemberSync
 from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import SyncRequest
 from bot.ports import UnavailableError
-from bot.system import OffsetClock, VirtualClock
+from bot.system import OffsetClock
+from bot.system import VirtualClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.users import text_of
 from tests.adapters.slack.harness import Rig
-from tests.adapters.slack.users import CHANNEL, Member, member, user_group
+from tests.adapters.slack.users import CHANNEL
+from tests.adapters.slack.users import Member
+from tests.adapters.slack.users import member
+from tests.adapters.slack.users import user_group
 from tests.support.harness import World
 
 ROLE = "@ngo"
 NGO = "810000000000000001"
-"""Its id on Discord."""
 
 
 class Scene(ABC):
-    """Names are accounts. Each is `put` there before it does anything."""
+    """A platform-independent interface for membership scenarios.
+
+    Each name is an account, which must be created with `set_account` before it acts.
+    """
 
     lists_roles: ClassVar[bool] = False
-    """The platform names all who have a role, and they keep it when they leave the channel."""
+    """Whether the platform lists a role's holders, who keep the role when they leave the channel."""
     has_events: ClassVar[bool] = True
 
     @property
@@ -46,35 +56,35 @@ class Scene(ABC):
 
     @abstractmethod
     def put(self, name: str, *, here: bool, role: bool) -> None:
-        """Changes the platform, and tells nobody."""
+        """Set an account's presence and role on the platform without sending an event."""
 
     @abstractmethod
     def shut_out(self, *, is_out: bool) -> None:
-        """The bot is removed, or invited again."""
+        """Remove the bot from the channel or server, or invite it again."""
 
     @abstractmethod
     async def says(self, name: str, line: str, *, private: bool = False) -> str: ...
 
     @abstractmethod
     async def agrees(self, name: str, label: str) -> str:
-        """Presses a button of the last answer."""
+        """Click a button in the last reply, and return the response text."""
 
     @abstractmethod
     async def votes(self, name: str, number: int) -> str:
-        """Presses Yes on the card of the poll "Question N?", which is P-N."""
+        """Click Yes on the card of poll P-N, whose question is "Question N?"."""
 
     async def tell(self, name: str, what: str) -> None:
-        """The event for the last change of `here` or `role`."""
+        """Send the platform event for the latest change, which is "here" or "role"."""
         raise NotImplementedError
 
     @property
     def lookout(self) -> MemberSync[Any]:
-        (lookout,) = self.app.engine.presence.lookouts.values()
-        assert isinstance(lookout, MemberSync)
-        return lookout
+        (sync,) = self.app.engine.presence.lookouts.values()
+        assert isinstance(sync, MemberSync)
+        return sync
 
     async def passes(self, **time: float) -> None:
-        """Then all that is due is asked."""
+        """Advance the clock, then run the member syncs and jobs that are due."""
         assert isinstance(self.app.clock, VirtualClock | OffsetClock)
         await pass_time(self.app.clock, self.app.scheduler, timedelta(**time))
         await self.lookout.look()
@@ -87,7 +97,7 @@ class Scene(ABC):
 
 @dataclass
 class OnConsole(Scene):
-    """It is its own `bot.jobs.member_sync.MemberSource`."""
+    """The console driver, which also acts as its own `MemberSource`."""
 
     world: World
     is_out: bool = False
@@ -132,14 +142,14 @@ class OnConsole(Scene):
 
     async def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         await self.roles(look)
-        for who in look.accounts:
-            known = PlatformInfo(sighting=self.world.stage.callers.sighting(who.user))
-            yield ChannelRef(PLATFORM, look.where.space, ""), known
+        for user in look.accounts:
+            info = PlatformInfo(sighting=self.world.stage.callers.sighting(user.user))
+            yield ChannelRef(PLATFORM, look.where.space, ""), info
 
 
 @dataclass
 class OnSlack(Scene):
-    """In a private channel."""
+    """The Slack driver, which uses a private channel."""
 
     lists_roles = True
     rig: Rig
@@ -149,8 +159,8 @@ class OnSlack(Scene):
 
     async def open(self) -> OnSlack:
         self.rig.slack.private = {CHANNEL}
-        place = SlackMemberSource(self.rig.workspaces, Directory(self.rig.workspaces))
-        await MemberSync(self.app.engine, self.app.clock, place).start()
+        source = SlackMemberSource(self.rig.workspaces, Directory(self.rig.workspaces))
+        await MemberSync(self.app.engine, self.app.clock, source).start()
         return self
 
     @property
@@ -163,84 +173,96 @@ class OnSlack(Scene):
             self.people[name] = member(slack, self.rig.deliver, name, **profile)
         (slack.outside.discard if here else slack.outside.add)((CHANNEL, self.people[name].id))
         (self.holders.add if role else self.holders.discard)(name)
-        user_group(slack, ROLE[1:], *(self.people[each] for each in sorted(self.holders)))
+        user_group(slack, ROLE[1:], *(self.people[holder] for holder in sorted(self.holders)))
 
     def shut_out(self, *, is_out: bool) -> None:
         self.rig.slack.inside = set() if is_out else None
 
     async def tell(self, name: str, what: str) -> None:
-        who = self.people[name]
+        user = self.people[name]
         if what == "here":
-            kind = "left" if (CHANNEL, who.id) in self.rig.slack.outside else "joined"
-            event = who.event(type=f"member_{kind}_channel", channel=CHANNEL, channel_type="G")
+            kind = "left" if (CHANNEL, user.id) in self.rig.slack.outside else "joined"
+            event = user.event(type=f"member_{kind}_channel", channel=CHANNEL, channel_type="G")
         else:
-            users = {"added_users" if name in self.holders else "removed_users": [who.id]}
-            event = who.event(type="subteam_members_changed", subteam_id="S0NGO", **users)
+            users = {"added_users" if name in self.holders else "removed_users": [user.id]}
+            event = user.event(type="subteam_members_changed", subteam_id="S0NGO", **users)
         await self.rig.deliver("events_api", event)
 
     async def says(self, name: str, line: str, *, private: bool = False) -> str:
-        who = self.people[name]
-        self.last = await who.types(line, f"D{who.id}" if private else CHANNEL)
-        return str(self.last.words).replace("*", "")
+        user = self.people[name]
+        self.last = await user.types(line, f"D{user.id}" if private else CHANNEL)
+        return str(self.last.block_text).replace("*", "")
 
     async def agrees(self, name: str, label: str) -> str:
         return (await self.people[name].presses(label, self.last)).words
 
     async def votes(self, name: str, number: int) -> str:
-        posts = (each for each in self.rig.slack.messages if each.channel == CHANNEL and not each.whom)
-        card = next(each for each in posts if f"Question {number}?" in each.words and " voted" in each.words)
+        posts = (
+            message for message in self.rig.slack.messages if message.channel == CHANNEL and not message.whom
+        )
+        card = next(
+            message
+            for message in posts
+            if f"Question {number}?" in message.words and " voted" in message.words
+        )
         return (await self.people[name].presses("Yes", card)).words.replace("*", "")
 
 
 @dataclass
 class OnDiscord(Scene):
     has_events = False
-    town: Town
+    discord_bot: Town
     last: Any = None
 
     async def open(self) -> OnDiscord:
-        self.town.discord.checks = False  # Other tests do, and it takes longer than all the rest.
+        self.discord_bot.discord.checks = False  # Contract checks are slow, and other tests cover them.
         roles = ((payloads.GUILD, "@everyone"), (NGO, ROLE[1:]))
-        self.town.discord.guild["roles"] = [
+        self.discord_bot.discord.guild["roles"] = [
             {"id": number, "name": name, "permissions": "0"} for number, name in roles
         ]
-        await self.town.stops()
-        await self.town.starts(looks_every=3600)
-        await self.town.discord.until(lambda: bool(self.app.engine.presence.lookouts))
+        await self.discord_bot.stops()
+        await self.discord_bot.starts(looks_every=3600)
+        await self.discord_bot.discord.until(lambda: bool(self.app.engine.presence.lookouts))
         return self
 
     @property
     def app(self) -> App:
-        assert self.town.app is not None
-        return self.town.app
+        assert self.discord_bot.app is not None
+        return self.discord_bot.app
 
     def put(self, name: str, *, here: bool, role: bool) -> None:
-        discord, number = self.town.discord, self.town.person(name).number
+        discord, number = self.discord_bot.discord, self.discord_bot.person(name).number
         discord.roles[number] = [NGO] if role else []
         discord.role_counts = {NGO: sum(map(len, discord.roles.values()))}
         if not here:
             del discord.people[number]
 
     def shut_out(self, *, is_out: bool) -> None:
-        self.town.discord.kicked = is_out
+        self.discord_bot.discord.kicked = is_out
 
     async def _does(self, name: str, act: Any) -> str:
-        """Using us in private brings nobody back to the server."""
-        before = dict(self.town.discord.people)
-        who = self.town.person(name, administrator=name == "ana")
-        self.town.discord.people = before
-        self.last = await act(who)
+        """Run an action as a user without adding them back to the server, and return the reply text."""
+        before = dict(self.discord_bot.discord.people)
+        user = self.discord_bot.person(name, administrator=name == "ana")
+        self.discord_bot.discord.people = before
+        self.last = await act(user)
         return str(self.last.text).replace("*", "").replace("\\", "")
 
     async def says(self, name: str, line: str, *, private: bool = False) -> str:
-        return await self._does(name, lambda who: who.uses("wg", line=line, private=private))
+        return await self._does(name, lambda user: user.run_command("wg", line=line, private=private))
 
     async def agrees(self, name: str, label: str) -> str:
-        return await self._does(name, lambda who: who.presses(label, self.last.data))
+        return await self._does(name, lambda user: user.click(label, self.last.data))
 
     async def votes(self, name: str, number: int) -> str:
-        posts = (each for each in self.town.discord.messages.values() if each["channel_id"] == payloads.HOME)
-        card = next(
-            each for each in posts if f"Question {number}?" in text_of(each) and " voted" in text_of(each)
+        posts = (
+            message
+            for message in self.discord_bot.discord.messages.values()
+            if message["channel_id"] == payloads.HOME
         )
-        return await self._does(name, lambda who: who.presses("Yes", card))
+        card = next(
+            message
+            for message in posts
+            if f"Question {number}?" in text_of(message) and " voted" in text_of(message)
+        )
+        return await self._does(name, lambda user: user.click("Yes", card))

@@ -1,4 +1,4 @@
-"""One field of each sort, filled in, for the tests of each platform: "form 1" of five fields, and "form 2"."""
+"""Two prefilled sample forms that together contain every field type, for each platform's tests."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 
 AT = datetime(2026, 12, 4, 22, 30, tzinfo=UTC)
-"""The fifth of December already in Nairobi."""
+"""A time at which it is already 5 December in Nairobi."""
 READER = UserLocale("en", "Africa/Nairobi")
 DAYS = tuple(
     Suggestion(value, label)
@@ -18,7 +18,7 @@ DAYS = tuple(
 
 
 def forms(platform: str) -> tuple[Form, Form]:
-    """`platform`: where the people in them have their accounts."""
+    """Return the text form and the choice form, with accounts on the given platform."""
     ana, ben = (AccountRef(platform, "T1", user) for user in ("111", "222"))
     texts = (
         FormField("question", Text("Question"), required=True, value="Tea?", hint=Text("In a few words.")),

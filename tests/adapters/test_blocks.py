@@ -1,4 +1,4 @@
-"""Each block as Slack, Discord and the console show it: what stands in a payload, in short."""
+"""Rendering of every block type on Slack, Discord and the console, compared as short summaries."""
 
 from __future__ import annotations
 
@@ -56,7 +56,10 @@ MENU = Select(
     "choice",
     (SelectOption(Text("Nairobi"), "#1"), SelectOption(Text("Lima"), "#2")),
 )
-LONG = "Adopt the draft on rural access, with the changes that the working group agreed on in Nairobi and in Lima?"
+LONG = (
+    "Adopt the draft on rural access, with the changes "
+    "that the working group agreed on in Nairobi and in Lima?"
+)
 
 
 @frozen
@@ -213,17 +216,17 @@ BLOCKS = {
         console="Closes Tue 8 Dec, 12:00 (in 7 days), until Tue 8 Dec, 12:00. Tue 8 Dec (in 7 days), on Tue 8 Dec.",
     ),
 }
-each = pytest.mark.parametrize("shown", BLOCKS.values(), ids=BLOCKS)
+each = pytest.mark.parametrize("case", BLOCKS.values(), ids=BLOCKS)
 
 
 def test_every_block_is_here() -> None:
-    assert {type(block) for shown in BLOCKS.values() for block in shown.blocks} == set(get_args(Block))
+    assert {type(block) for case in BLOCKS.values() for block in case.blocks} == set(get_args(Block))
 
 
 @each
-def test_on_slack(shown: Shown) -> None:
-    rendered = render(shown.blocks, READER)
-    assert "\n".join(map(slack, rendered.blocks)) == shown.slack
+def test_on_slack(case: Shown) -> None:
+    rendered = render(case.blocks, READER)
+    assert "\n".join(map(slack, rendered.blocks)) == case.slack
     for block in rendered.blocks:
         limit_checks.check_block(block)
     if published.FOLDER.is_dir():
@@ -231,17 +234,17 @@ def test_on_slack(shown: Shown) -> None:
 
 
 @each
-def test_on_discord(shown: Shown) -> None:
-    payload = body_of(posted(MessageContent(shown.blocks, READER, "n1"), 1).view())
-    (frame,) = payload["components"]
-    assert "\n".join(map(discord, frame["components"])) == shown.discord
+def test_on_discord(case: Shown) -> None:
+    payload = body_of(posted(MessageContent(case.blocks, READER, "n1"), 1).view())
+    (container,) = payload["components"]
+    assert "\n".join(map(discord, container["components"])) == case.discord
     if contract.FOLDER.exists():
         assert contract.faults("POST", "/channels/1/messages", payload) == []
 
 
 @each
-def test_in_the_console(shown: Shown) -> None:
-    assert render_plain_text(shown.blocks, READER) == shown.console
+def test_in_the_console(case: Shown) -> None:
+    assert render_plain_text(case.blocks, READER) == case.console
 
 
 def slack(block: dict[str, Any]) -> str:
@@ -260,15 +263,15 @@ def slack(block: dict[str, Any]) -> str:
 
 
 def cell_on_slack(cell: dict[str, Any]) -> str:
-    texts = (each.get("text", "") for part in cell.get("elements", ()) for each in part["elements"])
+    texts = (element.get("text", "") for part in cell.get("elements", ()) for element in part["elements"])
     return cell.get("text", "") or "".join(texts)
 
 
 def pressed_on_slack(element: dict[str, Any]) -> str:
     if element["type"] == "button":
         return " ".join((f"[{element['text']['text']}]", *filter(None, (element.get("style"),))))
-    offered = ", ".join(option["text"]["text"] for option in element["options"])
-    return f"<{element['placeholder']['text']}: {offered}>"
+    labels = ", ".join(option["text"]["text"] for option in element["options"])
+    return f"<{element['placeholder']['text']}: {labels}>"
 
 
 def discord(component: dict[str, Any]) -> str:
@@ -286,8 +289,8 @@ def discord(component: dict[str, Any]) -> str:
 def pressed_on_discord(component: dict[str, Any]) -> str:
     if component["type"] == 2:
         return f"[{component['label']}] {component['style']}"
-    offered = ", ".join(option["label"] for option in component["options"])
-    return f"<{component['placeholder']}: {offered}>"
+    labels = ", ".join(option["label"] for option in component["options"])
+    return f"<{component['placeholder']}: {labels}>"
 
 
 def test_a_button_is_heard_with_what_it_is_about() -> None:

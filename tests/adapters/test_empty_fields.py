@@ -1,4 +1,4 @@
-"""Empty means empty: what a window leaves out is not given to the command, on Slack and on Discord."""
+"""Form fields left empty on Slack and Discord are not passed to the command."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from tests.support.discord_roles import ids
 
 @frozen
 class Asked:
-    """A field of a window. `answer` is one that it takes; empty where it is typed."""
+    """A field of a modal. `valid_value` is a value that it accepts, or empty for a text input."""
 
     name: str
     required: bool
@@ -37,7 +37,7 @@ class Asked:
 
 @dataclass(slots=True)
 class OnSlack:
-    """Ana, in a workspace with a user group, and the window that she has open."""
+    """Ana and her open modal, in a Slack workspace that has a user group."""
 
     app: App
     ana: Member
@@ -51,20 +51,23 @@ class OnSlack:
         await self._sends("interactive", self.ana.pressed(Message(CHANNEL, "1.1", "", []), button))
 
     async def _sends(self, kind: str, payload: Json) -> None:
-        slack, heard = self.ana.slack, len(self.ana.heard())
+        slack, message_count = self.ana.slack, len(self.ana.heard())
         request = slack.request_of(payload)
 
-        def opened() -> list[Json]:
+        def list_opened_views() -> list[Json]:
             return [view for view in slack.views.values() if view["request"] == request]
 
         await self.ana.sends(kind, payload)
-        await slack.until(lambda: opened() or len(self.ana.heard()) > heard, f"an answer to {payload}")
-        self.view = next((view for view in opened() if view["callback_id"] == "form"), None)
+        await slack.until(
+            lambda: list_opened_views() or len(self.ana.heard()) > message_count, f"an answer to {payload}"
+        )
+        self.view = next((view for view in list_opened_views() if view["callback_id"] == "form"), None)
 
     def fields(self) -> list[Asked]:
         inputs = [block for block in self.view["blocks"] if block["type"] == "input"] if self.view else []
         return [
-            Asked(each["block_id"], not each["optional"], self._answer(each["element"])) for each in inputs
+            Asked(block["block_id"], not block["optional"], self._answer(block["element"]))
+            for block in inputs
         ]
 
     def _answer(self, element: Json) -> str:
@@ -80,17 +83,19 @@ class OnSlack:
 
     async def fills(self, given: Mapping[str, str]) -> None:
         assert self.view is not None
-        heard = len(self.ana.heard())
-        told = await self.ana.fills(self.view, given)
-        if not told:
-            await self.ana.slack.until(lambda: len(self.ana.heard()) > heard, "an answer to the window")
-        goes_on = told.get("view", {}).get("callback_id") == "form"
-        self.view = {**self.view, **told["view"]} if goes_on else None
+        message_count = len(self.ana.heard())
+        response = await self.ana.fills(self.view, given)
+        if not response:
+            await self.ana.slack.until(
+                lambda: len(self.ana.heard()) > message_count, "an answer to the window"
+            )
+        has_next_step = response.get("view", {}).get("callback_id") == "form"
+        self.view = {**self.view, **response["view"]} if has_next_step else None
 
 
 @dataclass(slots=True)
 class OnDiscord:
-    """Ana, on a server with roles, and the window that she has open."""
+    """Ana and her open modal, on a Discord server that has roles."""
 
     app: App
     ana: Somebody
@@ -103,7 +108,7 @@ class OnDiscord:
         await self._sees(await self.ana.presses_token(token, {}))
 
     async def _sees(self, heard: Heard) -> None:
-        """No window can follow a window: a button opens it."""
+        """Store the modal that a response opens. Discord cannot chain modals, so a button may have to open it."""
         if heard.kind != 9 and "Open the form" in buttons(heard.data):
             heard = await self.ana.presses("Open the form", heard.data)
         self.window = heard if heard.kind == 9 else None
@@ -111,11 +116,14 @@ class OnDiscord:
     def fields(self) -> list[Asked]:
         labels = self.window.data["components"] if self.window else []
         inputs = [label["component"] for label in labels if "component" in label]
-        return [Asked(each["custom_id"], each["required"], self._answer(each)) for each in inputs]
+        return [
+            Asked(component["custom_id"], component["required"], self._answer(component))
+            for component in inputs
+        ]
 
     def _answer(self, field: dict[str, Any]) -> str:
         if options := field.get("options"):
-            return str(next((each for each in options if each["default"]), options[0])["value"])
+            return str(next((option for option in options if option["default"]), options[0])["value"])
         role = str(self.ana.discord.guild["roles"][-1]["id"])
         return {5: self.ana.number, 6: role}.get(field["type"], "")
 
@@ -135,11 +143,11 @@ def on_slack(rig: Rig) -> OnSlack:
 
 
 @pytest.fixture
-def on_discord(town: Town) -> OnDiscord:
-    assert town.app is not None
-    ids(town)
-    town.discord.checks = False  # Other tests hold windows against the contract.
-    return OnDiscord(town.app, town.person("ana", administrator=True))
+def on_discord(discord_bot: Town) -> OnDiscord:
+    assert discord_bot.app is not None
+    ids(discord_bot)
+    discord_bot.discord.checks = False  # Other tests check modals against the API contract.
+    return OnDiscord(discord_bot.app, discord_bot.person("ana", administrator=True))
 
 
 @pytest.fixture(params=["on_slack", "on_discord"])
@@ -150,13 +158,13 @@ def platform(request: pytest.FixtureRequest, lane: str) -> Platform:
 
 async def test_balanced_rules_ask_for_stakeholder_groups_where_no_role_was_picked(platform: Platform) -> None:
     await platform.types("group create")
-    given = {"name": "Tea", "rules": "balanced", "zone": "Nairobi", "stakeholders roles": ""}
+    values = {"name": "Tea", "rules": "balanced", "zone": "Nairobi", "stakeholders roles": ""}
     assert "stakeholders roles" in [field.name for field in platform.fields()]
-    await platform.fills({field.name: given.get(field.name, field.answer) for field in platform.fields()})
+    await platform.fills({field.name: values.get(field.name, field.answer) for field in platform.fields()})
     assert [field.name for field in platform.fields()] == ["stakeholders", "stakeholders others"]
     await platform.fills({"stakeholders": "government | civil society", "stakeholders others": ""})
-    found = await platform.app.store.read(lambda tx: groups.list_open_stakeholders(tx, 1))
-    assert [each.name for each in found] == ["government", "civil society"]
+    stakeholders = await platform.app.store.read(lambda tx: groups.list_open_stakeholders(tx, 1))
+    assert [stakeholder.name for stakeholder in stakeholders] == ["government", "civil society"]
 
 
 WAYS_TO_VOTE = (
@@ -177,9 +185,9 @@ THINGS = (
     'meet "in 4 days"',
 )
 REFUSED_HERE = {"group create"}
-"""The channel has a group. The test above sends its windows."""
+"""The channel already has a group. The test above submits these forms."""
 LAST = ("member remove", "member leave", "group close", "privacy erase")
-"""After them Ana can do little."""
+"""These run last, because Ana can do little afterwards."""
 
 
 @pytest.mark.slow
@@ -187,69 +195,71 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     platform: Platform, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     engine = platform.app.engine
-    performed: list[PreparedCommand[UnitOfWork]] = []
-    perform = engine.run_command
+    executed: list[PreparedCommand[UnitOfWork]] = []
+    run_command = engine.run_command
 
-    async def watched(ready: PreparedCommand[UnitOfWork]) -> Response:
-        performed.append(ready)
-        return await perform(ready)
+    async def record_command(prepared: PreparedCommand[UnitOfWork]) -> Response:
+        executed.append(prepared)
+        return await run_command(prepared)
 
-    monkeypatch.setattr(engine, "run_command", watched)
+    monkeypatch.setattr(engine, "run_command", record_command)
 
-    async def send_windows(path: str) -> bool:
-        """The window that is open, and those that follow it. False: there is none."""
-        seen: list[list[Asked]] = []
-        while (fields := platform.fields()) and fields not in seen:
-            seen.append(fields)
-            given = {
+    async def submit_forms(path: str) -> bool:
+        """Submit the open form and any that follow it. Return False if no form is open."""
+        submitted: list[list[Asked]] = []
+        while (fields := platform.fields()) and fields not in submitted:
+            submitted.append(fields)
+            values = {
                 field.name: (field.answer or examples[path].get(field.name, "Tea")) if field.required else ""
                 for field in fields
             }
-            await platform.fills(given)
-            sent = next(ready for ready in reversed(performed) if ready.request.source is RequestSource.FORM)
-            filled = {param for name, value in given.items() if value for param in list_field_params(name)}
-            # A box without a tick says no.
-            empty = {list_field_params(name)[0] for name in given if not name.startswith("+")} - filled
-            assert {name: sent.arguments[name] for name in empty if sent.arguments.get(name)} == {}, (
-                sent.signature.path
+            await platform.fills(values)
+            command = next(
+                prepared for prepared in reversed(executed) if prepared.request.source is RequestSource.FORM
             )
-            assert not empty & sent.values.keys(), sent.signature.path
-        return bool(seen)
+            filled = {param for name, value in values.items() if value for param in list_field_params(name)}
+            # An unticked checkbox submits "no".
+            empty = {list_field_params(name)[0] for name in values if not name.startswith("+")} - filled
+            assert {name: command.arguments[name] for name in empty if command.arguments.get(name)} == {}, (
+                command.signature.path
+            )
+            assert not empty & command.values.keys(), command.signature.path
+        return bool(submitted)
 
     for line in THINGS:
         await platform.types(line)
     assert engine.answered["poll open", "done"] == 1 + len(WAYS_TO_VOTE)
-    of_people = {path: spec for path, spec in engine.specs.items() if spec.command.permission.of_people}
-    typed = performed[0].request
+    user_commands = {path: spec for path, spec in engine.specs.items() if spec.command.permission.of_people}
+    base_request = executed[0].request
     examples = {
         path: engine.parser.parse(
-            replace(typed, line=line if isinstance(line, str) else line.source)
+            replace(base_request, line=line if isinstance(line, str) else line.source)
         ).arguments
-        for path, spec in of_people.items()
+        for path, spec in user_commands.items()
         for line in [spec.command.example]
     }
     for number in range(2, 2 + len(WAYS_TO_VOTE)):
         await platform.types(f"vote P-{number}")
-        assert await send_windows("poll vote")
+        assert await submit_forms("poll vote")
     assert engine.answered["poll vote", "done"] == 1, "only the ranking has a field that is required"
 
-    with_window = [path for path, spec in of_people.items() if spec.form_params]
+    with_form = [path for path, spec in user_commands.items() if spec.form_params]
     unopened = set()
-    for path in sorted(with_window, key=lambda path: LAST.index(path) if path in LAST else -1):
-        # About the thing that its example names, where that is here. Else the window asks for one.
-        kinds = {param.name: param.kind for param in of_people[path].params}
-        things = {
+    for path in sorted(with_form, key=lambda path: LAST.index(path) if path in LAST else -1):
+        # Use the entity from the command's example if it exists. Otherwise the form asks for one.
+        kinds = {param.name: param.kind for param in user_commands[path].params}
+        entities = {
             name: value for name, value in examples[path].items() if isinstance(kinds[name], EntityParam)
         }
-        for given in (things, {}):
+        for values in (entities, {}):
             form = await engine.form(
-                replace(typed, line="", source=RequestSource.SHORTCUT, path=path, given=given)
+                replace(base_request, line="", source=RequestSource.SHORTCUT, path=path, given=values)
             )
             if isinstance(form, Form):
                 await platform.presses(encode_payload(EDIT, (("draft", form.draft),)))
-                assert await send_windows(form.path), path
+                assert await submit_forms(form.path), path
                 break
         else:
             unopened.add(path)
     assert unopened <= REFUSED_HERE
-    assert not [each.getMessage() for each in caplog.records if each.levelno >= logging.ERROR]
+    assert not [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR]

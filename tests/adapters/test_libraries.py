@@ -1,4 +1,4 @@
-"""The adapters use discord.py and Slack's libraries as they are documented. One file may do more, and says why."""
+"""The adapters use only the documented API of discord.py and the Slack libraries, except in one module."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ ALLOWED = ROOT / "adapters" / "discord" / "internals.py"
 LIBRARIES = ("discord", "slack_bolt", "slack_sdk")
 _UNDOCUMENTED_MODULE = re.compile(r"discord\.(?!(ui|abc|app_commands|utils)$)|slack_\w+\..*(internal|\._)")
 _UNDOCUMENTED = frozenset(("http", "ws", "parsers", "dispatch"))
-"""Of discord.py's client. They have no underscore, and no promise either."""
+"""Attributes of discord.py's client that are undocumented although they have no underscore."""
 
 
 def private_uses(text: str) -> Iterator[str]:
@@ -25,10 +25,10 @@ def private_uses(text: str) -> Iterator[str]:
                 if name in _UNDOCUMENTED or (re.match(r"_(?!_\w+__$)", name) and not is_own):
                     yield ast.unparse(node)
             case ast.ImportFrom(module=str(module), names=names) if module.startswith(LIBRARIES):
-                if _UNDOCUMENTED_MODULE.match(module) or any(each.name.startswith("_") for each in names):
+                if _UNDOCUMENTED_MODULE.match(module) or any(alias.name.startswith("_") for alias in names):
                     yield module
             case ast.Import(names=names):
-                yield from (each.name for each in names if _UNDOCUMENTED_MODULE.match(each.name))
+                yield from (alias.name for alias in names if _UNDOCUMENTED_MODULE.match(alias.name))
             case ast.Call(
                 func=ast.Name(id="getattr" | "setattr"), args=[_, ast.Constant(value=str(name)), *_]
             ):
@@ -39,7 +39,7 @@ def private_uses(text: str) -> Iterator[str]:
 
 
 def private_names(cls: type) -> set[str]:
-    """Those that its own source defines, or uses on `self`."""
+    """Return the private names that a class's own source defines or accesses on `self`."""
     return set(re.findall(r"(?:self\.|def )(_[a-z]\w*)", inspect.getsource(cls)))
 
 
@@ -50,24 +50,26 @@ def adapter_files() -> list[Path]:
 
 
 def test_only_one_file_reaches_into_the_libraries() -> None:
-    found = {path: uses for path in adapter_files() if (uses := [*private_uses(path.read_text("utf-8"))])}
-    assert found.pop(ALLOWED), "else this test sees nothing"
-    assert found == {}
+    uses_by_path = {
+        path: uses for path in adapter_files() if (uses := [*private_uses(path.read_text("utf-8"))])
+    }
+    assert uses_by_path.pop(ALLOWED), "else this test sees nothing"
+    assert uses_by_path == {}
 
 
 def test_subclasses_neither_use_nor_replace_what_is_private() -> None:
-    """There, `self._connection` would be the library's."""
-    seen = 0
+    """In a subclass, a name such as `self._connection` would be the library's attribute."""
+    checked = 0
     for path in adapter_files():
         module = import_module(f"adapters.{path.parent.name}.{path.stem}")
-        for _, ours in inspect.getmembers(module, inspect.isclass):
-            bases = [base for base in ours.__mro__ if base.__module__.startswith(LIBRARIES)]
-            if ours.__module__ == module.__name__ and bases:
-                seen += 1
-                assert not private_names(ours) & {name for base in bases for name in private_names(base)}, (
-                    ours
-                )
-    assert seen >= 4
+        for _, subclass in inspect.getmembers(module, inspect.isclass):
+            bases = [base for base in subclass.__mro__ if base.__module__.startswith(LIBRARIES)]
+            if subclass.__module__ == module.__name__ and bases:
+                checked += 1
+                assert not private_names(subclass) & {
+                    name for base in bases for name in private_names(base)
+                }, subclass
+    assert checked >= 4
 
 
 def test_the_same_work_has_the_same_file_name() -> None:

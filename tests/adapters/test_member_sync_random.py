@@ -1,5 +1,8 @@
-"""Whoever comes and goes, gets or loses a role, with whichever account, and whether we hear of it or not: all places
-say the same of each person, and what a simple model says. For more histories: `HISTORIES=100 pytest …`."""
+"""Model-based tests of member sync.
+
+Accounts randomly join, leave, and gain or lose a role, with or without an event. Every view of a member
+must agree with a simple model. Run more histories with `HISTORIES=100 pytest …`.
+"""
 
 from __future__ import annotations
 
@@ -22,8 +25,9 @@ ACCOUNTS = {name: name for name in ("ana", "ben", "cleo", "dan", "eve", "finn")}
     "bee": "ben",
     "dee": "dan",
 }
-"""And whose each is. Ana founds the group. Ben and Cleo join. Dan and Eve come by the role. Finn has it, and
-is silent."""
+"""The owner of each account. Ana creates the group, Ben and Cleo join, Dan and Eve join through the role, and
+Finn holds the role but never acts.
+"""
 KINDS = Counter(here=4, role=4, vote=5, poll=2, leave=1, join=1, away=1, kicked=1)
 
 
@@ -31,7 +35,7 @@ KINDS = Counter(here=4, role=4, vote=5, poll=2, leave=1, join=1, away=1, kicked=
 class Poll:
     roll: set[str]
     free: int
-    """Places that are kept for people who had the role, and whom nobody could name."""
+    """The number of roll entries reserved for role holders who could not be identified."""
     voted: set[str] = field(default_factory=set)
 
 
@@ -39,7 +43,7 @@ class Poll:
 class Model:
     here: set[str] = field(default_factory=lambda: set(ACCOUNTS))
     holders: set[str] = field(default_factory=lambda: {"ana", "dan", "eve", "finn"})
-    """Both are accounts. All others are people."""
+    """Like `in_channel`, a set of accounts. The other fields hold people."""
     members: set[str] = field(default_factory=lambda: {"ana", "ben", "cleo", "dan", "eve"})
     by_role: set[str] = field(default_factory=lambda: {"dan", "eve"})
     former: set[str] = field(default_factory=set)
@@ -47,10 +51,10 @@ class Model:
     polls: dict[int, Poll] = field(default_factory=dict)
 
     def is_here(self, person: str) -> bool:
-        return any(ACCOUNTS[each] == person for each in self.here)
+        return any(ACCOUNTS[account] == person for account in self.here)
 
     def has_role(self, person: str) -> bool:
-        return any(ACCOUNTS[each] == person for each in self.holders)
+        return any(ACCOUNTS[account] == person for account in self.holders)
 
     def is_present(self, person: str) -> bool:
         return (
@@ -61,7 +65,7 @@ class Model:
 
     @property
     def unmet(self) -> int:
-        return sum(ACCOUNTS[each] not in self.members | self.former for each in self.holders)
+        return sum(ACCOUNTS[account] not in self.members | self.former for account in self.holders)
 
     def comes_by_role(self, person: str) -> None:
         self.members.add(person)
@@ -90,32 +94,32 @@ class History:
         self.scene.put(name, here=name in self.model.here, role=name in self.model.holders)
 
     async def found(self) -> None:
-        scene = self.scene
+        driver = self.scene
         for name in ACCOUNTS:
             self.put(name)
-        assert "4 people can vote." in await scene.says("ana", f"group create Tea stakeholders:{ROLE}")
-        await scene.says("ana", "group set joining:open")
-        await scene.says(
+        assert "4 people can vote." in await driver.says("ana", f"group create Tea stakeholders:{ROLE}")
+        await driver.says("ana", "group set joining:open")
+        await driver.says(
             "ana", 'poll "Question 1?" closes:"in 1 hour"'
-        )  # Once it has closed, rolls are fixed.
-        await scene.passes(seconds=20)
+        )  # Voter rolls are fixed once this poll has closed.
+        await driver.passes(seconds=20)
         for name in ("ben", "cleo"):
-            await scene.says(name, "member join ngo")
+            await driver.says(name, "member join ngo")
         for name in ("dan", "eve"):
-            await scene.votes(name, 1)
+            await driver.votes(name, 1)
         for second in ("bee", "dee"):
             code = re.findall(
-                r"\w{4}-\w{4}-\w{4}", await scene.says(ACCOUNTS[second], "member link", private=True)
+                r"\w{4}-\w{4}-\w{4}", await driver.says(ACCOUNTS[second], "member link", private=True)
             )[0]
-            await scene.says(second, f"member link {code}", private=True)
-            await scene.agrees(second, "Join them")
-        if scene.lists_roles:
+            await driver.says(second, f"member link {code}", private=True)
+            await driver.agrees(second, "Join them")
+        if driver.lists_roles:
             self.model.comes_by_role("finn")
-        await scene.passes(hours=2)
+        await driver.passes(hours=2)
 
     async def step(self) -> None:
         (kind,) = self.chance.sample(list(KINDS), 1, counts=KINDS.values())
-        name, scene, model = self.chance.choice(list(ACCOUNTS)[1:]), self.scene, self.model
+        name, driver, model = self.chance.choice(list(ACCOUNTS)[1:]), self.scene, self.model
         person = ACCOUNTS[name]
         self.steps.append(f"{kind} {name}")
         can_act = name in model.here and model.is_present(person)
@@ -127,67 +131,67 @@ class History:
             case "poll" if len(model.polls) < 3:
                 await self.ask()
             case "leave" if can_act:
-                await scene.says(name, "member leave sure:yes")
+                await driver.says(name, "member leave sure:yes")
                 model.members.remove(person)
                 model.by_role.discard(person)
                 model.away.discard(person)
                 model.former.add(person)
             case "join" if name in model.here and person in model.former:
-                await scene.says(name, "member join ngo")
+                await driver.says(name, "member join ngo")
                 model.members.add(person)
                 model.former.remove(person)
                 if model.has_role(person):
                     model.comes_by_role(person)
             case "away" if can_act:
-                await scene.says(name, 'away until:"in 90 days"')
+                await driver.says(name, 'away until:"in 90 days"')
                 model.away.add(person)
-            case "kicked":  # That says nothing about people.
-                scene.shut_out(is_out=True)
-                await scene.passes(days=1)
-                scene.shut_out(is_out=False)
-                await scene.passes(hours=1)
+            case "kicked":  # Removing the bot must not affect any membership.
+                driver.shut_out(is_out=True)
+                await driver.passes(days=1)
+                driver.shut_out(is_out=False)
+                await driver.passes(hours=1)
             case _:
                 self.steps.pop()
-        await scene.passes(minutes=11)
+        await driver.passes(minutes=11)
 
     async def change(self, name: str, what: str) -> None:
-        """The platform changes, and we learn it in one of four ways."""
-        scene, model, person = self.scene, self.model, ACCOUNTS[name]
+        """Toggle an account's presence or role, and reveal it by a restart, the daily sync, an event or a click."""
+        driver, model, person = self.scene, self.model, ACCOUNTS[name]
         was_present = model.is_present(person)
         if what == "here":
             model.here ^= {name}
-            if not scene.lists_roles:
+            if not driver.lists_roles:
                 model.holders.discard(name)
         elif name in model.here:
             model.holders ^= {name}
         self.put(name)
-        ways = ["start", "day"]
-        if scene.has_events and person in model.members:
-            ways += ["event"] * 2
+        triggers = ["start", "day"]
+        if driver.has_events and person in model.members:
+            triggers += ["event"] * 2
         is_back = not was_present and model.is_present(person) and name in model.here
         has_lost_role = was_present and not model.is_present(person) and what == "role"
         if model.polls and (
-            (is_back and (what == "here" or not scene.lists_roles))
-            or (has_lost_role and not scene.lists_roles)
+            (is_back and (what == "here" or not driver.lists_roles))
+            or (has_lost_role and not driver.lists_roles)
         ):
-            ways += ["press"] * 4
-        way = self.chance.choice(ways)
-        self.steps[-1] += f" ({way})"
-        if way == "press":
+            triggers += ["press"] * 4
+        trigger = self.chance.choice(triggers)
+        self.steps[-1] += f" ({trigger})"
+        if trigger == "press":
             if is_back and person in model.by_role:
                 model.comes_by_role(person)
             await self.vote(name, private=has_lost_role)
-        elif way == "event":
-            await scene.tell(name, what)
+        elif trigger == "event":
+            await driver.tell(name, what)
         else:
-            await (scene.starts_again() if way == "start" else scene.passes(days=1))
+            await (driver.starts_again() if trigger == "start" else driver.passes(days=1))
 
     async def vote(self, name: str, *, private: bool) -> None:
         model, person = self.model, ACCOUNTS[name]
         if not model.polls:
             return
         number = self.chance.choice(list(model.polls))
-        said = await (
+        text = await (
             self.scene.says(name, f"vote P-{number} yes", private=True)
             if private
             else self.scene.votes(name, number)
@@ -196,45 +200,47 @@ class History:
             model.comes_by_role(person)
         can_vote = model.is_present(person) and person in model.polls[number].roll
         self.check(
-            bool(re.search("You voted yes|already yes", said)) is can_vote, f"{name} on P-{number}: {said}"
+            bool(re.search("You voted yes|already yes", text)) is can_vote, f"{name} on P-{number}: {text}"
         )
         if can_vote:
             model.polls[number].voted.add(person)
 
     async def ask(self) -> None:
-        scene, model, number = self.scene, self.model, len(self.model.polls) + 2
-        await scene.says("ana", f'poll "Question {number}?" closes:"in 25 days"')
-        await scene.passes(seconds=20)
+        driver, model, number = self.scene, self.model, len(self.model.polls) + 2
+        await driver.says("ana", f'poll "Question {number}?" closes:"in 25 days"')
+        await driver.passes(seconds=20)
         poll = model.polls[number] = Poll(set(filter(model.is_present, model.members)), model.unmet)
-        shown = await scene.says("ana", f"poll show P-{number}")
-        self.check(f"0 of {len(poll.roll) + poll.free}" in shown, shown)
+        text = await driver.says("ana", f"poll show P-{number}")
+        self.check(f"0 of {len(poll.roll) + poll.free}" in text, text)
 
     async def compare(self) -> None:
-        scene, model = self.scene, self.model
-        await scene.passes(days=1)  # Roles are counted again.
-        listed = (await scene.says("ana", "member list")).casefold()
-        listed = re.sub(r"\w+", lambda word: ACCOUNTS.get(word[0], word[0]), listed)  # As they joined last.
+        driver, model = self.scene, self.model
+        await driver.passes(days=1)  # The daily sync recounts the roles.
+        listed = (await driver.says("ana", "member list")).casefold()
+        # Members are listed under the account that joined last.
+        listed = re.sub(r"\w+", lambda word: ACCOUNTS.get(word[0], word[0]), listed)
         for name, person in ACCOUNTS.items():
             is_member, is_here = person in model.members, model.is_here(person)
             self.check(bool(re.search(rf"\b{person}\b", listed)) is is_member, f"{person}: {listed}")
             self.check((f"{person} (left the channel)" in listed) is (is_member and not is_here), listed)
             lost_role = is_member and is_here and not model.is_present(person)
             self.check((f"{person} (lost the role)" in listed) is lost_role, listed)
-            inbox = await scene.says(name, "inbox", private=True)
+            inbox = await driver.says(name, "inbox", private=True)
             for number, poll in model.polls.items():
-                waits = f"Question {number}?" in inbox
+                is_pending = f"Question {number}?" in inbox
                 self.check(
-                    waits is (person in model.awaited(poll)) or (person in model.away and not waits),
+                    is_pending is (person in model.awaited(poll))
+                    or (person in model.away and not is_pending),
                     f"{name}: {inbox}",
                 )
         for number, poll in model.polls.items():
             missing = len(model.awaited(poll) - model.away) + min(poll.free, model.unmet)
-            said = await scene.says("ana", f"poll close P-{number} sure:yes")
-            # It also closes where the missing votes change nothing.
-            waits_for = re.search(r"(\d+) (person has|people have) not voted yet", said)
+            text = await driver.says("ana", f"poll close P-{number} sure:yes")
+            # A poll also closes if the missing votes cannot change the result.
+            match = re.search(r"(\d+) (person has|people have) not voted yet", text)
             self.check(
-                int(waits_for[1]) == missing if waits_for else bool(poll.voted) or not missing,
-                f"{missing}: {said}",
+                int(match[1]) == missing if match else bool(poll.voted) or not missing,
+                f"{missing}: {text}",
             )
 
 
@@ -258,5 +264,5 @@ async def test_on_slack(rig: Rig, seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(2000, 2000 + HISTORIES))
-async def test_on_discord(town: Town, seed: int) -> None:
-    await play(await OnDiscord(town).open(), seed)
+async def test_on_discord(discord_bot: Town, seed: int) -> None:
+    await play(await OnDiscord(discord_bot).open(), seed)

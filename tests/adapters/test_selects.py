@@ -1,4 +1,4 @@
-"""Selects: one of many picked from a menu; where there is none, by a number, or by a button that asks."""
+"""Select menus, and their fallbacks: numbered options in text, or a button that opens a form."""
 
 from __future__ import annotations
 
@@ -33,9 +33,10 @@ TARGET = (("group", "7"), ("poll", "k" * 22))
 
 
 def show_one(path: str, group_id: int, param: str, listed: Iterable[tuple[str, str, LazyText]]) -> Select:
-    """Shows one of what was listed: short id, key, and what it is about."""
+    """Build a select that shows one entity, from (short id, key, description) tuples."""
     options = tuple(
-        SelectOption(Text("{short}", short=Code(short)), key, about) for short, key, about in listed
+        SelectOption(Text("{short}", short=Code(short_id)), key, description)
+        for short_id, key, description in listed
     )
     return Select(Text("Show one"), path, (("group", str(group_id)),), param, options)
 
@@ -54,14 +55,14 @@ def components(*blocks: Block) -> list[dict[str, Any]]:
 
 
 def elements(*blocks: Block) -> list[dict[str, Any]]:
-    made = render((Paragraph(Text("Which?")), *blocks), ENGLISH).blocks
-    return [each for block in made if block["type"] == "actions" for each in block["elements"]]
+    slack_blocks = render((Paragraph(Text("Which?")), *blocks), ENGLISH).blocks
+    return [element for block in slack_blocks if block["type"] == "actions" for element in block["elements"]]
 
 
 def test_in_a_text_each_option_has_a_number_and_does_what_a_button_would() -> None:
     vote = select("Tea", "Coffee")
-    shown = render_plain_text((Paragraph(Text("Which?")), vote), ENGLISH, number_from=4)
-    assert shown == "Which?\nVote:\n[4] Tea  [5] Coffee"
+    text = render_plain_text((Paragraph(Text("Which?")), vote), ENGLISH, number_from=4)
+    assert text == "Which?\nVote:\n[4] Tea  [5] Coffee"
     _, coffee = list_buttons((vote,))
     assert (coffee.path, dict(coffee.values)) == ("poll vote", {**dict(TARGET), "choice": "#2"})
     assert render_plain_text((vote,), ENGLISH, buttons=False) == ""
@@ -70,21 +71,21 @@ def test_in_a_text_each_option_has_a_number_and_does_what_a_button_would() -> No
 
 def test_where_several_are_picked_together_a_text_asks_for_them() -> None:
     assert render_plain_text((select("Tea", "Coffee", most=2),), ENGLISH) == "[1] Vote"
-    (asking,) = list_buttons((select("Tea", "Coffee", most=2),))
-    assert "choice" not in dict(asking.values)
+    (button,) = list_buttons((select("Tea", "Coffee", most=2),))
+    assert "choice" not in dict(button.values)
 
 
 def test_a_token_waits_for_what_is_picked() -> None:
-    token = encode_payload("poll vote", TARGET, "choice")
-    assert decode_selection(token, "#2") == ("poll vote", {**dict(TARGET), "choice": "#2"})
+    payload = encode_payload("poll vote", TARGET, "choice")
+    assert decode_selection(payload, "#2") == ("poll vote", {**dict(TARGET), "choice": "#2"})
     with pytest.raises(ValueError, match="token"):
-        decode_payload(token)
+        decode_payload(payload)
     with pytest.raises(PayloadTooLongError):
         encode_payload("poll vote", TARGET, "c" * MOST)
 
 
 @pytest.mark.parametrize(
-    "token",
+    "payload",
     [
         "",
         "1",
@@ -99,17 +100,15 @@ def test_a_token_waits_for_what_is_picked() -> None:
         "1~poll.vote~x=1~" + "c" * MOST,
     ],
 )
-def test_what_we_did_not_write_waits_for_nothing(token: str) -> None:
+def test_what_we_did_not_write_waits_for_nothing(payload: str) -> None:
     with pytest.raises(ValueError, match="token"):
-        decode_selection(token, "#1")
+        decode_selection(payload, "#1")
 
 
 def test_what_reads_alike_once_it_is_cut_is_numbered() -> None:
     alike = ("A budget for " + "very " * 5 + "early spring", "A budget for " + "very " * 5 + "early summer")
     labels = [verbatim(label) for label in (*alike, "None")]
-    assert disambiguate_labels(
-        labels, lambda words: render_plain_text((Paragraph(words),), ENGLISH)[:30]
-    ) == [
+    assert disambiguate_labels(labels, lambda text: render_plain_text((Paragraph(text),), ENGLISH)[:30]) == [
         "1. A budget for very very very",
         "2. A budget for very very very",
         "None",
@@ -117,8 +116,8 @@ def test_what_reads_alike_once_it_is_cut_is_numbered() -> None:
 
 
 def test_each_platform_shows_a_menu_of_its_own() -> None:
-    shown = show_one("poll show", 7, "poll", [("P-1", "key", verbatim("T" * 200))])
-    (menu,) = components(shown)
+    block = show_one("poll show", 7, "poll", [("P-1", "key", verbatim("T" * 200))])
+    (menu,) = components(block)
     assert (menu["type"], menu["placeholder"], menu["custom_id"]) == (
         3,
         "Show one",
@@ -126,7 +125,7 @@ def test_each_platform_shows_a_menu_of_its_own() -> None:
     )
     (option,) = menu["options"]
     assert (option["label"], option["value"], len(option["description"])) == ("P-1", "key", 100)
-    (menu,) = elements(shown)
+    (menu,) = elements(block)
     assert menu["type"] == "static_select"
     assert menu["action_id"] == "pick:0:1~poll.show~group=7~poll"
     (option,) = menu["options"]
@@ -134,7 +133,7 @@ def test_each_platform_shows_a_menu_of_its_own() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "discord", "slack"),
+    ("block", "discord", "slack"),
     [
         (select("Tea", "Coffee"), 3, "static_select"),
         (select("Tea", "Coffee", most=2), 3, "button"),
@@ -147,9 +146,9 @@ def test_each_platform_shows_a_menu_of_its_own() -> None:
         (select("Tea", "Coffee", values=("one", "one")), 2, "button"),
     ],
 )
-def test_what_a_platform_has_no_menu_for_is_asked_for(given: Select, discord: int, slack: str) -> None:
-    assert [each["type"] for each in components(given)] == [discord]
-    assert [each["type"] for each in elements(given)] == [slack]
+def test_what_a_platform_has_no_menu_for_is_asked_for(block: Select, discord: int, slack: str) -> None:
+    assert [control["type"] for control in components(block)] == [discord]
+    assert [control["type"] for control in elements(block)] == [slack]
 
 
 def test_discord_continues_a_long_menu_in_a_second_one() -> None:
@@ -162,27 +161,30 @@ def test_discord_continues_a_long_menu_in_a_second_one() -> None:
 
 
 def test_the_same_menu_stands_in_a_message_once_on_discord() -> None:
-    assert [each["type"] for each in components(select("Tea"), select("Coffee"), select("Milk"))] == [3, 2]
+    assert [control["type"] for control in components(select("Tea"), select("Coffee"), select("Milk"))] == [
+        3,
+        2,
+    ]
     assert components(select()) == elements(select()) == []
 
 
 def test_a_group_that_was_closed_offers_no_menu_that_would_be_refused() -> None:
-    class Cast(Command):
+    class VoteCommand(Command):
         path, description, scope = "poll vote", Text("Vote"), Scope.GROUP
 
-    class Look(Command):
+    class ShowCommand(Command):
         path, description, read_only = "poll show", Text("Look"), True
 
-    known = {"poll vote": Cast, "poll show": Look}
+    commands = {"poll vote": VoteCommand, "poll show": ShowCommand}
     blocks = (
         Paragraph(Text("Which?")),
         select("Tea"),
         show_one("poll show", 7, "poll", [("P-1", "k", Text("x"))]),
     )
-    assert without_refused_buttons(blocks, known.get, lambda group: False) == blocks
-    assert without_refused_buttons(blocks, known.get, lambda group: group == 7) == (blocks[0], blocks[2])
-    assert without_refused_buttons((ButtonRow((blocks[1].asking,)),), known.get, lambda group: True) == ()
+    assert without_refused_buttons(blocks, commands.get, lambda group: False) == blocks
+    assert without_refused_buttons(blocks, commands.get, lambda group: group == 7) == (blocks[0], blocks[2])
+    assert without_refused_buttons((ButtonRow((blocks[1].asking,)),), commands.get, lambda group: True) == ()
     more = Expandable(Button(Text("Details"), "poll show"), blocks)
-    assert without_refused_buttons((more,), known.get, lambda group: True) == (
+    assert without_refused_buttons((more,), commands.get, lambda group: True) == (
         replace(more, blocks=(blocks[0], blocks[2])),
     )

@@ -1,4 +1,4 @@
-"""`make bench`: prints each measure as soon as it is known, and adds it to `bench.json`."""
+"""The entry point of `make bench`, which prints each measurement and writes it to `bench.json`."""
 
 from __future__ import annotations
 
@@ -43,7 +43,10 @@ BENCHES = {
 
 
 def main(wanted: list[str]) -> int:
-    """Runs the benches named, or all of them. Returns the exit code: a bench that fails does not stop the others."""
+    """Run the named benchmarks, or all of them, and return the exit code.
+
+    A failing benchmark does not stop the others.
+    """
     if unknown := [name for name in wanted if name not in BENCHES]:
         print(f"There is no bench {unknown[0]}. There are: {', '.join(BENCHES)}", file=sys.stderr)
         return 2
@@ -55,7 +58,7 @@ def main(wanted: list[str]) -> int:
             for measure in BENCHES[name]():
                 measures.append(measure)
                 print(_line(measure), flush=True)
-                lines = ",\n".join(json.dumps(each.to_json()) for each in measures)
+                lines = ",\n".join(json.dumps(item.to_json()) for item in measures)
                 Path("bench.json").write_text(f"[\n{lines}\n]\n", encoding="utf-8")
         except Exception:  # noqa: BLE001 - it is printed, and the run fails
             traceback.print_exc()
@@ -66,11 +69,11 @@ def main(wanted: list[str]) -> int:
 
 
 def _line(measure: Measure) -> str:
-    floor = "" if measure.floor is None else f"{measure.floor:12,.4f}"
+    baseline = "" if measure.floor is None else f"{measure.floor:12,.4f}"
     ratio = "" if measure.ratio is None else f"{measure.ratio:7.2f}×"
-    return f"{measure.name:34} {measure.value:12,.4f} {measure.unit:10} {floor:>12} {ratio:>8}"
+    return f"{measure.name:34} {measure.value:12,.4f} {measure.unit:10} {baseline:>12} {ratio:>8}"
 
 
 if __name__ == "__main__":
-    logging.disable(logging.WARNING)  # Weeks pass at once in some of them, and what came late is told.
+    logging.disable(logging.WARNING)  # Some benchmarks skip weeks at once, which logs late jobs.
     sys.exit(main(sys.argv[1:]))

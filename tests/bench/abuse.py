@@ -1,8 +1,9 @@
-"""Votes of others while one stranger, or one member, does their worst: `python -m tests.bench.abuse [ATTACK…]`.
+"""Vote latency during an attack by one stranger or member: `python -m tests.bench.abuse [ATTACK…]`.
 
-The whole program runs as a process of its own, as if a proxy stood before it. Members vote in Slack, one after the
-other, twenty in a second. Meanwhile an attacker, a process too, sends what tests/bench/attacks.py describes. All of it
-stays on this machine, and ends by itself."""
+Convenor runs in a subprocess, configured as if behind a proxy. Members vote in Slack, twenty times a
+second, while another process sends an attack from tests/bench/attacks.py. Everything uses loopback and
+stops by itself.
+"""
 
 from __future__ import annotations
 
@@ -42,11 +43,11 @@ from tests.support.program import environment, free_port, started
 
 MEMBERS, POLLS, ACTIONS, MAILS = 300, 60, 100, 300
 RATE, SECONDS = 20, 6.0
-"""Votes in a second, and how long each attack lasts."""
+"""The voting rate, and the duration of each attack."""
 ALLOWED = 0.1
-"""Seconds that the slowest vote may take."""
+"""The target for the slowest vote."""
 LOST = 3.0
-"""Seconds after which Slack tells people that it did not work."""
+"""The time after which Slack tells the user that the command failed."""
 _SECRET, _KEY = "slack-secret", "a-secret-of-more-than-thirty-two-letters"
 _TEAM, _CHANNEL = "T1", "C1"
 _SLACK_ADDRESS = "198.51.100.20"
@@ -56,8 +57,7 @@ _MEMBER = AccountRef("web", "", "a-member-without-an-app")
 
 @frozen
 class Vote:
-    """Seconds until it was counted, and how long the program worked meanwhile, for anybody. The second number is the
-    same on a machine that is busy with other things."""
+    """The latency of a vote, and the server's total CPU time meanwhile, which other load does not affect."""
 
     took: float
     worked: float
@@ -65,23 +65,23 @@ class Vote:
 
 @frozen
 class Votes:
-    """And what the attacker was answered: how often, by status."""
+    """The vote timings during an attack, and the number of responses to the attacker by status."""
 
     votes: list[Vote]
     answered: Mapping[str, int]
 
     def __str__(self) -> str:
-        took, worked = [vote.took for vote in self.votes], [vote.worked for vote in self.votes]
-        numbers = median(took), max(took), median(worked), max(worked)
-        times = " ".join(f"{each * 1000:8.0f}" for each in numbers)
+        wall, cpu = [vote.took for vote in self.votes], [vote.worked for vote in self.votes]
+        numbers = median(wall), max(wall), median(cpu), max(cpu)
+        times = " ".join(f"{value * 1000:8.0f}" for value in numbers)
         return f"{times}  {json.dumps(self.answered)}"
 
 
-# The group
+# Test data
 
 
 async def prepared(place: Path) -> None:
-    """A public group in Slack, with polls, actions, and members who have only e-mail."""
+    """Create a public Slack group with polls, action items and stored email addresses."""
     now = datetime.now(UTC)  # noqa: TID251 - the program has the real clock
     clock = VirtualClock(now - timedelta(days=4))
     app = build(
@@ -108,7 +108,7 @@ async def prepared(place: Path) -> None:
 
 
 def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
-    """The last question stands on a mailing list, where everybody can answer it."""
+    """Record the last poll as posted to a mailing list, where anyone can reply to it."""
     poll = polls.find_by_number(tx, 1, POLLS, None)
     assert poll is not None
     groups.add_channel(tx, poll.group_id, str(ChannelRef("web", "", LIST)), now)
@@ -126,17 +126,17 @@ async def _says(
         line=line,
         known=PlatformInfo(name="Amina" if who else f"voter{number}"),
     )
-    answer = await app.engine.handle(request)
-    assert isinstance(answer, Reply), (line, answer)
-    assert answer.accepted, (line, answer)
+    reply = await app.engine.handle(request)
+    assert isinstance(reply, Reply), (line, reply)
+    assert reply.accepted, (line, reply)
 
 
-# The program
+# Server and voters
 
 
 @frozen
 class Program:
-    """`slack`: where it reaches Slack. `mailbox`: the port where it reads e-mails."""
+    """A running Convenor process, with the URL of its fake Slack API and the port of its IMAP server."""
 
     port: int
     process: int
@@ -145,20 +145,20 @@ class Program:
 
     @property
     def worked(self) -> float:
-        """Seconds of the processor that it has taken, in all its threads."""
+        """The CPU time that the process has used in all threads."""
         return worked(self.process)
 
 
 @asynccontextmanager
 async def running(place: Path) -> AsyncIterator[Program]:
-    port, mailbox = free_port(), free_port()
+    port, imap_port = free_port(), free_port()
     platforms = web.Application()
     platforms.router.add_route("*", "/{path:.*}", _answer)
     runner = web.AppRunner(platforms, access_log=None)
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", 0).start()
     url = f"http://127.0.0.1:{runner.addresses[0][1]}"
-    given = environment(
+    env = environment(
         place,
         SLACK_BOT_TOKEN="xoxb-1",
         SLACK_SIGNING_SECRET=_SECRET,
@@ -172,22 +172,22 @@ async def running(place: Path) -> AsyncIterator[Program]:
         CONVENOR_SMTP_URL="smtp://127.0.0.1:9",
         CONVENOR_MAIL_FROM="bot@example.org",
         CONVENOR_TRUSTED_PROXY="127.0.0.1",
-        CONVENOR_IMAP_URL=f"imap://bot:secret@127.0.0.1:{mailbox}",
+        CONVENOR_IMAP_URL=f"imap://bot:secret@127.0.0.1:{imap_port}",
     )
     with (place / "log").open("wb") as log:
-        words = f"--host 127.0.0.1 --port {mailbox} --no-tls --no-service managesieve dict --demo-user bot"
+        args = f"--host 127.0.0.1 --port {imap_port} --no-tls --no-service managesieve dict --demo-user bot"
         program = Path(sys.executable).with_name("pymap")
-        office = await asyncio.create_subprocess_exec(
-            "nice", program, *words.split(), "--demo-password", "secret", stderr=log
+        imap_server = await asyncio.create_subprocess_exec(
+            "nice", program, *args.split(), "--demo-password", "secret", stderr=log
         )
-        await _listens(mailbox)
-        process = started(["run"], place, given, out=log, err=log)
+        await _listens(imap_port)
+        process = started(["run"], place, env, out=log, err=log)
         try:
-            yield Program(port, process.pid, url, mailbox)
+            yield Program(port, process.pid, url, imap_port)
         finally:
-            for each in (process, office):
-                each.terminate()
-                await each.wait()
+            for child in (process, imap_server):
+                child.terminate()
+                await child.wait()
             await runner.cleanup()
 
 
@@ -201,7 +201,7 @@ async def _listens(port: int) -> None:
 
 
 async def _answer(request: web.Request) -> web.Response:
-    """As Slack answers to all that we ask here."""
+    """Return one response that satisfies every Slack API method used here."""
     await request.read()
     user = {"id": "U1", "name": "ana", "profile": {"display_name": "Ana"}}
     return web.json_response(
@@ -218,7 +218,7 @@ async def _answer(request: web.Request) -> web.Response:
 
 
 class Voters:
-    """Members who vote in Slack, each on the next poll. The coordinator is the attacker."""
+    """Members who take turns to vote in Slack. The coordinator is excluded, being the attacker."""
 
     def __init__(self, program: Program, session: ClientSession) -> None:
         self._program, self._session, self._numbers = program, session, count()
@@ -228,13 +228,13 @@ class Voters:
         async with asyncio.timeout(60):
             while True:
                 with suppress(ClientError):
-                    async with self._session.post(self._url) as answer:
-                        if answer.status == 401:
+                    async with self._session.post(self._url) as response:
+                        if response.status == 401:
                             return
                 await asyncio.sleep(0.1)
 
     async def vote(self) -> Vote:
-        """It ends when Slack knows that it was counted, or after `LOST` seconds."""
+        """Cast one vote, and time it until it is acknowledged or Slack's timeout expires."""
         number = next(self._numbers)
         choice = "yes" if number // MEMBERS % 2 else "no"
         body = urlencode(
@@ -250,25 +250,25 @@ class Voters:
             }
         ).encode()
         headers = {"Content-Type": _FORM, "X-Forwarded-For": _SLACK_ADDRESS, **signed(body, secret=_SECRET)}
-        start, worked = time.perf_counter(), self._program.worked
+        start, cpu_before = time.perf_counter(), self._program.worked
         with suppress(ClientError, TimeoutError):
             async with (
                 asyncio.timeout(LOST),
-                self._session.post(self._url, data=body, headers=headers) as answer,
+                self._session.post(self._url, data=body, headers=headers) as response,
             ):
-                said = await answer.text()
-                assert answer.status == 200, (answer.status, said)
-                return Vote(time.perf_counter() - start, self._program.worked - worked)
-        return Vote(LOST, self._program.worked - worked)
+                text = await response.text()
+                assert response.status == 200, (response.status, text)
+                return Vote(time.perf_counter() - start, self._program.worked - cpu_before)
+        return Vote(LOST, self._program.worked - cpu_before)
 
     async def calm(self) -> None:
-        """Waits until the last attack is over for the program, too."""
+        """Wait until the server has worked off the last attack."""
         async with asyncio.timeout(300):
             while (await self.vote()).worked > ALLOWED:
                 pass
 
     async def vote_for(self, seconds: float) -> list[Vote]:
-        """Each at its time, whether the ones before were counted or not."""
+        """Vote at a fixed rate for the given time, without waiting for earlier votes to finish."""
         votes, start = [], time.perf_counter()
         for number in range(int(seconds * RATE)):
             await asyncio.sleep(max(start + number / RATE - time.perf_counter(), 0))
@@ -277,15 +277,15 @@ class Voters:
 
 
 async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Votes]]:
-    """The votes while nobody attacks, and during each attack."""
+    """Yield the vote timings without an attack, then during each named attack."""
     session = LinkSigner(_KEY, "", SystemClock()).sign(LinkPurpose.SESSION, LinkClaims(_MEMBER.user))
     async with running(place) as program, ClientSession() as http:
         voters = Voters(program, http)
         await voters.ready()
-        await voters.vote_for(MEMBERS / RATE)  # Everybody is known from then on.
+        await voters.vote_for(MEMBERS / RATE)  # Warm-up: every member votes once.
         yield "nobody", Votes(await voters.vote_for(SECONDS), {})
         for name in names:
-            known = (
+            args = (
                 str(SECONDS + 1),
                 str(program.port),
                 session,
@@ -299,7 +299,7 @@ async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Vo
                 "-m",
                 "tests.bench.attacks",
                 name,
-                *known,
+                *args,
                 stdout=asyncio.subprocess.PIPE,
             )
             assert attacker.stdout is not None
@@ -313,16 +313,16 @@ async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Vo
 
 
 def _empty(port: int) -> None:
-    """What an attacker has left in the mailbox is no part of the next attack."""
-    with opened(f"imap://bot:secret@127.0.0.1:{port}") as box:
-        box.delete(box.uids())
+    """Delete all emails, so that one attack does not affect the next."""
+    with opened(f"imap://bot:secret@127.0.0.1:{port}") as mailbox:
+        mailbox.delete(mailbox.uids())
 
 
 async def _main(names: list[str]) -> None:
-    with folder() as place:
-        await prepared(place)
+    with folder() as directory:
+        await prepared(directory)
         print("ms for a vote:     median  slowest  ...and of the processor", flush=True)
-        async for name, votes in measured(place, names):
+        async for name, votes in measured(directory, names):
             print(f"{name:16} {votes}", flush=True)
 
 

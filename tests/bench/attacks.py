@@ -1,5 +1,8 @@
-"""What one stranger, or one member, may try so that others cannot vote. Each attack is a few requests that are sent
-over and over, on many connections at once. tests/bench/abuse.py runs them, and measures the votes of others."""
+"""Denial-of-service attacks that one stranger or member could use to stop others from voting.
+
+Each attack repeats a few requests on many concurrent connections. tests/bench/abuse.py runs them and
+measures the votes of other members.
+"""
 
 from __future__ import annotations
 
@@ -18,12 +21,12 @@ from urllib.parse import urlencode
 from bot.frozen import frozen
 
 STRANGER = "203.0.113.7"
-"""Where all of it comes from, as the proxy says."""
+"""The client address that the proxy reports for every attack."""
 LIST, POST = "dnswg@example.org", "a-post-in-the-archive"
-"""The group's mailing list, and the mark of a question there."""
+"""The group's mailing list, and the message id of a poll posted there."""
 MAILS_A_SECOND = 20
 LONGEST = 60.0
-"""Seconds after which an attacker ends in any case."""
+"""The time after which an attack always stops."""
 _FORM = "application/x-www-form-urlencoded"
 _MIB = 1024 * 1024
 _NUMBERS = count(1)
@@ -31,17 +34,17 @@ _NUMBERS = count(1)
 
 @frozen
 class Target:
-    """What an attacker knows."""
+    """The ports and credentials that the attacker knows."""
 
     port: int
     session: str
-    """The cookie of a member who is signed in."""
+    """The session cookie of a signed-in member."""
     secret: str
-    """With it Slack signs what that member does there."""
+    """The secret with which Slack signs that member's requests."""
     slack: str
-    """Where Slack takes answers."""
+    """The URL at which Slack accepts responses."""
     mailbox: str
-    """The port of the mailbox in which e-mails to Convenor arrive."""
+    """The port of the IMAP server that holds Convenor's mailbox."""
 
 
 Requests = Callable[[Target], Iterator[bytes]]
@@ -49,27 +52,27 @@ Requests = Callable[[Target], Iterator[bytes]]
 
 @frozen
 class Attack:
-    """The requests are sent in turn, each on one of the `connections`. With `pause` each byte takes so many seconds."""
+    """A stream of requests spread over concurrent connections. `pause_seconds` delays each body byte."""
 
     about: str
     requests: Requests
     connections: int = 32
     pause: float = 0.0
     by_mail: bool = False
-    """The requests are e-mails, and go into the mailbox."""
+    """Whether the requests are emails, which are appended to the mailbox."""
 
 
 def request(
     method: str, path: str, body: bytes = b"", headers: Mapping[str, str | bytes] | None = None
 ) -> bytes:
-    """As the proxy passes it on."""
-    lines = {"Host": "127.0.0.1", "X-Forwarded-For": STRANGER}
+    """Build a raw HTTP request as the proxy would forward it."""
+    default_headers = {"Host": "127.0.0.1", "X-Forwarded-For": STRANGER}
     if body:
-        lines |= {"Content-Type": _FORM, "Content-Length": str(len(body))}
-    written = [f"{method} {path} HTTP/1.1".encode()]
-    for name, value in {**lines, **(headers or {})}.items():
-        written.append(name.encode() + b": " + (value if isinstance(value, bytes) else value.encode()))
-    return b"\r\n".join((*written, b"", body))
+        default_headers |= {"Content-Type": _FORM, "Content-Length": str(len(body))}
+    parts = [f"{method} {path} HTTP/1.1".encode()]
+    for name, value in {**default_headers, **(headers or {})}.items():
+        parts.append(name.encode() + b": " + (value if isinstance(value, bytes) else value.encode()))
+    return b"\r\n".join((*parts, b"", body))
 
 
 def same(*requests: bytes) -> Requests:
@@ -77,54 +80,54 @@ def same(*requests: bytes) -> Requests:
 
 
 def gets(*paths: str, **headers: str) -> Requests:
-    """`#` in an address is another number each time."""
+    """Request each path in turn, replacing `#` with a new number each time."""
 
-    def made(target: Target) -> Iterator[bytes]:
+    def generate(target: Target) -> Iterator[bytes]:
         for path in cycle(paths):
             yield request("GET", path.replace("#", str(next(_NUMBERS))), headers=headers)
 
-    return made
+    return generate
 
 
 def posts(address: str, page: str, **fields: str) -> Requests:
-    """The form of a page. `#` in a value is another number each time."""
+    """Submit a page's form repeatedly, replacing `#` in values with a new number each time."""
 
-    def made(target: Target) -> Iterator[bytes]:
-        once = _mark(target, page)
+    def generate(target: Target) -> Iterator[bytes]:
+        token = _mark(target, page)
         while True:
-            given = {name: value.replace("#", str(next(_NUMBERS))) for name, value in fields.items()}
-            yield request("POST", address, urlencode({"once": once, **given}).encode())
+            values = {name: value.replace("#", str(next(_NUMBERS))) for name, value in fields.items()}
+            yield request("POST", address, urlencode({"once": token, **values}).encode())
 
-    return made
+    return generate
 
 
 def signed_in(requests: Requests) -> Requests:
-    """The same by a member, in a browser."""
+    """Add a member's session cookie to each request."""
 
-    def made(target: Target) -> Iterator[bytes]:
+    def generate(target: Target) -> Iterator[bytes]:
         cookie = f"\r\nCookie: convenor={target.session}\r\n".encode()
-        for each in requests(target):
-            yield each.replace(b"\r\n", cookie, 1)
+        for raw in requests(target):
+            yield raw.replace(b"\r\n", cookie, 1)
 
-    return made
+    return generate
 
 
 def member_posts(path: str, **fields: str) -> Requests:
-    """The form of a command, in a browser."""
+    """Submit a command's web form repeatedly as a member."""
 
-    def made(target: Target) -> Iterator[bytes]:
-        once = _mark(target, "/harmattan/polls", {"Cookie": f"convenor={target.session}"})
+    def generate(target: Target) -> Iterator[bytes]:
+        token = _mark(target, "/harmattan/polls", {"Cookie": f"convenor={target.session}"})
         while True:
-            given = {f"f-{name}": value.replace("#", str(next(_NUMBERS))) for name, value in fields.items()}
-            yield request("POST", "/do", urlencode({"once": once, "path": path, **given}).encode())
+            values = {f"f-{name}": value.replace("#", str(next(_NUMBERS))) for name, value in fields.items()}
+            yield request("POST", "/do", urlencode({"once": token, "path": path, **values}).encode())
 
-    return signed_in(made)
+    return signed_in(generate)
 
 
 def member_types(*lines: str) -> Requests:
-    """In Slack."""
+    """Send each command in turn from Slack as a member."""
 
-    def made(target: Target) -> Iterator[bytes]:
+    def generate(target: Target) -> Iterator[bytes]:
         from tests.adapters.slack.users import signed
 
         for line in cycle(lines):
@@ -142,22 +145,22 @@ def member_types(*lines: str) -> Requests:
             ).encode()
             yield request("POST", "/slack/events", body, signed(body, secret=target.secret))
 
-    return made
+    return generate
 
 
 def unsigned(path: str, body: bytes, stamp: str, signature: str, value: str) -> Requests:
-    """As a platform posts it, with a signature that is wrong."""
+    """Post a platform request repeatedly with an invalid signature."""
 
-    def made(target: Target) -> Iterator[bytes]:
+    def generate(target: Target) -> Iterator[bytes]:
         while True:
             now = str(int(time.time()))  # noqa: TID251 - the program has the real clock
             yield request("POST", path, body, {stamp: now, signature: value})
 
-    return made
+    return generate
 
 
 def packed() -> Iterator[bytes]:
-    """248 KB that become 250 MB."""
+    """Repeat a request of 248 KB that decompresses to 250 MB."""
     return cycle([request("POST", "/do", compress(bytes(8 * _MIB), 9) * 31, {"Content-Encoding": "gzip"})])
 
 
@@ -258,14 +261,14 @@ ATTACKS = {
 
 
 def mails(*bodies: tuple[str, str]) -> Requests:
-    """Answers to the question on the list, each with its own headers and text, from ever new addresses."""
+    """Reply to the poll on the list from ever new addresses, cycling through (headers, text) pairs."""
 
-    def written(target: Target) -> Iterator[bytes]:
+    def generate(target: Target) -> Iterator[bytes]:
         for number, (headers, text) in zip(_NUMBERS, cycle(bodies), strict=False):
-            own = f"From: a{number}@example.org\nTo: {LIST}\nMessage-ID: <{number}@example.org>\n"
-            yield f"{own}In-Reply-To: <{POST}@example.org>\n{headers}\n{text}".encode()
+            base_headers = f"From: a{number}@example.org\nTo: {LIST}\nMessage-ID: <{number}@example.org>\n"
+            yield f"{base_headers}In-Reply-To: <{POST}@example.org>\n{headers}\n{text}".encode()
 
-    return written
+    return generate
 
 
 _HTML = "Content-Type: text/html\n"
@@ -297,23 +300,22 @@ ATTACKS |= {
 }
 
 
-# The attacker, a process of its own
+# The attacker process
 
 
 def _mark(target: Target, page: str, headers: Mapping[str, str] | None = None) -> str:
-    """What a page gives to its forms."""
-    said = asyncio.run(_once(target.port, request("GET", page, headers=headers)))
-    found = re.search(rb'name="once" value="([^"]+)"', said)
-    assert found, said[:300]
-    return found[1].decode()
+    response = asyncio.run(_once(target.port, request("GET", page, headers=headers)))
+    match = re.search(rb'name="once" value="([^"]+)"', response)
+    assert match, response[:300]
+    return match[1].decode()
 
 
 async def _once(port: int, sent: bytes) -> bytes:
     reader, writer = await asyncio.open_connection("127.0.0.1", port)
     writer.write(sent)
-    answer = await _answer(reader)
+    response = await _answer(reader)
     writer.close()
-    return answer
+    return response
 
 
 async def _answer(reader: asyncio.StreamReader) -> bytes:
@@ -323,13 +325,13 @@ async def _answer(reader: asyncio.StreamReader) -> bytes:
 
 
 async def _attack(attack: Attack, requests: Iterator[bytes], port: int, seconds: float) -> Mapping[str, int]:
-    """How often it was answered, by status."""
-    until, statuses = time.monotonic() + seconds, dict[str, int]()
+    """Run an HTTP attack, and return the number of responses by status."""
+    deadline, statuses = time.monotonic() + seconds, dict[str, int]()
 
-    async def one_after_the_other() -> None:
-        while time.monotonic() < until:
+    async def run_connection() -> None:
+        while time.monotonic() < deadline:
             with suppress(OSError, EOFError, asyncio.LimitOverrunError, TimeoutError):
-                async with asyncio.timeout(max(until - time.monotonic(), 0.01)):
+                async with asyncio.timeout(max(deadline - time.monotonic(), 0.01)):
                     reader, writer = await asyncio.open_connection("127.0.0.1", port)
                     try:
                         while not reader.at_eof():
@@ -339,7 +341,7 @@ async def _attack(attack: Attack, requests: Iterator[bytes], port: int, seconds:
                     finally:
                         writer.transport.abort()
 
-    await asyncio.gather(*(one_after_the_other() for _ in range(attack.connections)))
+    await asyncio.gather(*(run_connection() for _ in range(attack.connections)))
     return statuses
 
 
@@ -349,35 +351,35 @@ async def _send(writer: asyncio.StreamWriter, sent: bytes, pause: float) -> None
         return
     head, end, body = sent.partition(b"\r\n\r\n")
     writer.write(head + end)
-    for place in range(len(body) or 100):
+    for index in range(len(body) or 100):
         await asyncio.sleep(pause)
-        writer.write(body[place : place + 1])
+        writer.write(body[index : index + 1])
 
 
 def _send_mails(written: Iterator[bytes], port: int, seconds: float) -> Mapping[str, int]:
-    """How many went into the mailbox."""
-    until, sent = time.monotonic() + seconds, 0
-    with imaplib.IMAP4("127.0.0.1", port) as box:
-        box.login("bot", "secret")
-        while time.monotonic() < until:
-            box.append("INBOX", "", "", next(written))
+    """Append emails to the mailbox for the given time, and return their count."""
+    deadline, sent = time.monotonic() + seconds, 0
+    with imaplib.IMAP4("127.0.0.1", port) as mailbox:
+        mailbox.login("bot", "secret")
+        while time.monotonic() < deadline:
+            mailbox.append("INBOX", "", "", next(written))
             sent += 1
             time.sleep(1 / MAILS_A_SECOND)
     return {"e-mails": sent}
 
 
 def main() -> None:
-    name, seconds, port, *known = sys.argv[1:]
+    name, seconds, port, *target_args = sys.argv[1:]
     attack = ATTACKS[name]
-    target, lasts = Target(int(port), *known), min(float(seconds), LONGEST)
+    target, duration = Target(int(port), *target_args), min(float(seconds), LONGEST)
     requests = attack.requests(target)
-    next(requests)  # What it needs first is asked for now.
+    next(requests)  # Fetch any CSRF token before the measurement starts.
     print("ready", flush=True)
     if attack.by_mail:
-        answered = _send_mails(requests, int(target.mailbox), lasts)
+        counts = _send_mails(requests, int(target.mailbox), duration)
     else:
-        answered = asyncio.run(_attack(attack, requests, target.port, lasts))
-    print(json.dumps(answered), flush=True)
+        counts = asyncio.run(_attack(attack, requests, target.port, duration))
+    print(json.dumps(counts), flush=True)
 
 
 if __name__ == "__main__":

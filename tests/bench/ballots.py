@@ -1,5 +1,7 @@
-"""Ballots a second through the whole engine (request in, durable commit with `synchronous=FULL`, reply
-out), beside a floor that writes the same four rows with raw sqlite3, one commit a ballot."""
+"""Ballots per second through the whole engine, including a durable commit (`synchronous=FULL`).
+
+The baseline writes the same four rows with raw sqlite3, one commit per ballot.
+"""
 
 from __future__ import annotations
 
@@ -18,34 +20,34 @@ IN_FLIGHT = (1, 32, 128)
 
 
 def run() -> Iterator[Measure]:
-    with folder() as place:
-        yield from asyncio.run(_rounds(place))
+    with folder() as directory:
+        yield from asyncio.run(_rounds(directory))
 
 
 async def _rounds(place: Path) -> list[Measure]:
-    hall = Hall(place, VOTERS)
-    await hall.fill()
-    raw = _Floor(place / "floor.db")
-    ours, floor = ({count: Pace() for count in IN_FLIGHT} for _ in range(2))
+    group = Hall(place, VOTERS)
+    await group.fill()
+    raw_writer = _Floor(place / "floor.db")
+    actual, baseline = ({count: Pace() for count in IN_FLIGHT} for _ in range(2))
     numbers = count()
-    # The machine's speed wanders: floor and engine are measured in turn, round by round.
+    # Machine speed varies, so the baseline and the engine alternate in each round.
     for _ in range(ROUNDS):
         for clients in IN_FLIGHT:
-            with floor[clients].of(BALLOTS):
-                raw.write(BALLOTS)
-            with ours[clients].of(BALLOTS):
-                await _cast(hall, islice(numbers, BALLOTS), clients)
-    await hall.app.close()
-    raw.close()
+            with baseline[clients].of(BALLOTS):
+                raw_writer.write(BALLOTS)
+            with actual[clients].of(BALLOTS):
+                await _cast(group, islice(numbers, BALLOTS), clients)
+    await group.app.close()
+    raw_writer.close()
     return [
         measure
         for clients in IN_FLIGHT
-        for measure in rates(f"ballots.inflight{clients}", "ballots/s", ours[clients], floor[clients])
+        for measure in rates(f"ballots.inflight{clients}", "ballots/s", actual[clients], baseline[clients])
     ]
 
 
 async def _cast(hall: Hall, numbers: Iterator[int], in_flight: int) -> None:
-    """Each vote changes the one that its voter cast before: what is pressed again would write nothing."""
+    """Cast ballots concurrently. Each changes the voter's previous choice, since a repeat writes nothing."""
 
     async def client() -> None:
         for number in numbers:
@@ -56,7 +58,7 @@ async def _cast(hall: Hall, numbers: Iterator[int], in_flight: int) -> None:
 
 
 class _Floor:
-    """The ballot, the entry, the request and the outbox row, as bare as they can be."""
+    """The baseline: minimal inserts of a ballot, an audit entry, a request and an outbox row."""
 
     def __init__(self, path: Path) -> None:
         self._connection = sqlite3.connect(path, isolation_level=None)
@@ -77,7 +79,7 @@ class _Floor:
 
     def write(self, ballots: int) -> None:
         run = self._connection.execute
-        at, salt, body, link = "2026-12-01 09:00:00.000000", "s" * 23, "b" * 400, "h" * 64
+        now, salt, body, link = "2026-12-01 09:00:00.000000", "s" * 23, "b" * 400, "h" * 64
         for number in range(ballots):
             self._count += 1
             run("BEGIN IMMEDIATE")
@@ -88,9 +90,9 @@ class _Floor:
             )
             run(
                 "INSERT INTO entry VALUES (1, ?, ?, 'ballot.cast', 'P-1', ?, ?)",
-                (self._count, at, body, link),
+                (self._count, now, body, link),
             )
-            run("INSERT INTO request VALUES (?, ?, ?)", (f"bench {self._count}", at, body))
+            run("INSERT INTO request VALUES (?, ?, ?)", (f"bench {self._count}", now, body))
             run(
                 "INSERT INTO outbox (kind, subject, address, state)"
                 " VALUES ('poll card', ?, 'console:local/main', 'pending')",

@@ -1,4 +1,4 @@
-"""The least that one can do on Discord: discord.py with an empty command. Run as a program of its own."""
+"""The baseline for the Discord benchmark: a discord.py client with one empty command, run as a subprocess."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What `/poll show` and the close cost at 100, 10,000 and 100,000 ballots, beside a bare count by SQL."""
+"""The cost of showing and closing a poll with 100, 10,000 and 100,000 ballots, against a plain SQL count."""
 
 from __future__ import annotations
 
@@ -25,53 +25,53 @@ def run() -> Iterator[Measure]:
 
 
 async def _size(size: int) -> list[Measure]:
-    with folder() as place:
-        hall = Hall(place, size)
-        await hall.fill()
-        await hall.cast_all()
-        bare = _bare_count(hall)
+    with folder() as directory:
+        group = Hall(directory, size)
+        await group.fill()
+        await group.cast_all()
+        baseline = _bare_count(group)
         shows, closing = Times(), Times()
         for _ in range(SHOWS):
             with shows.round():
-                await hall.says(CREATOR, "/poll show P-1")
+                await group.says(CREATOR, "/poll show P-1")
         before = _peak_mib()
         with closing.round():
-            await hall.close_polls()
-        grown = _peak_mib() - before
-        closed = await hall.says(CREATOR, "/poll show P-1")
+            await group.close_polls()
+        growth_mib = _peak_mib() - before
+        closed = await group.says(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
         yes = (size + 2) // 3
         assert str(yes) in render_plain_reply(closed, closed.reader).replace(",", ""), (
             "the poll has not been counted"
         )
-        await hall.app.close()
+        await group.app.close()
     return [
-        seconds(f"show.{size}_s", shows, bare),
-        seconds(f"close.{size}_s", closing, bare),
-        Measure(f"close.{size}_mib", grown, "MiB"),
+        seconds(f"show.{size}_s", shows, baseline),
+        seconds(f"close.{size}_s", closing, baseline),
+        Measure(f"close.{size}_mib", growth_mib, "MiB"),
     ]
 
 
 async def _parts() -> list[Measure]:
-    """A poll with 100 parts, and a vote of each of 1,000 members on all of them."""
-    with folder() as place:
-        hall = Hall(place, PEOPLE)
+    """Measure a poll with 100 items, on all of which 1,000 members vote."""
+    with folder() as directory:
+        group = Hall(directory, PEOPLE)
         start = time.perf_counter()
-        await hall.fill(PARTS)
+        await group.fill(PARTS)
         opening = time.perf_counter() - start
         votes = []
         for number in range(PEOPLE):
             start = time.perf_counter()
             mixed = f"no 1 to {PARTS // 2}, yes {PARTS // 2 + 1} to {PARTS}"
-            await hall.says(voter(number), f"/vote P-1 {'yes' if number % 3 else mixed}")
+            await group.says(voter(number), f"/vote P-1 {'yes' if number % 3 else mixed}")
             votes.append(time.perf_counter() - start)
         closing = Times()
         with closing.round():
-            await hall.close_polls()
-        closed = await hall.says(CREATOR, "/poll show P-1")
+            await group.close_polls()
+        closed = await group.says(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
         assert "Passed." in render_plain_reply(closed, closed.reader), "the parts have not been counted"
-        await hall.app.close()
+        await group.app.close()
     return [
         Measure("parts.open_s", opening, "s"),
         Measure("parts.vote_ms", 1000 * median(votes), "ms"),
@@ -80,18 +80,19 @@ async def _parts() -> list[Measure]:
 
 
 def _bare_count(hall: Hall) -> Times:
-    taken = Times()
-    with sqlite3.connect(hall.path) as connection, taken.round():
+    timings = Times()
+    with sqlite3.connect(hall.path) as connection, timings.round():
         connection.execute(
-            "SELECT roll.stakeholder, ballot.choice, count(*) FROM ballot JOIN roll USING (poll_id, seat_id)"
+            "SELECT roll.stakeholder, ballot.choice, count(*)"
+            " FROM ballot JOIN roll_entry AS roll USING (poll_id, membership_id)"
             " WHERE ballot.poll_id = 1 GROUP BY roll.stakeholder, ballot.choice"
         ).fetchall()
     connection.close()
-    return taken
+    return timings
 
 
 def _peak_mib() -> float:
-    """The most memory this process ever had: it grows when a close holds ballots in memory."""
+    """Return the process's peak memory, which grows if closing a poll loads all its ballots."""
     import resource
 
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024

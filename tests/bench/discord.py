@@ -1,6 +1,7 @@
-"""An interaction in to its answer out, over a wire to a Discord on this machine: the whole running bot
-beside a bare discord.py client with an empty command. Asked by somebody whom the bot does not know, and by a member
-of a group."""
+"""Discord interaction throughput and latency over loopback, against a bare discord.py client.
+
+The running bot is measured with an unknown user and with a group member.
+"""
 
 from __future__ import annotations
 
@@ -23,16 +24,16 @@ from tests.support.fork_server import Started
 from tests.support.program import environment, free_port, started
 
 ROUNDS, CALLS, WARM = 5, 2000, 500
-"""A call takes a fraction of a millisecond: with fewer of them the machine's moods would be measured."""
+"""A call takes under a millisecond, so fewer calls would mostly measure noise."""
 LONGEST_START = 120
-"""Seconds. A program that has not connected by then has failed."""
+"""The time within which the bot must connect."""
 FLIGHTS = (1, 50)
 STRANGER, MEMBER = payloads.user("700000000000000001", "ana"), payloads.user("700000000000000002", "ben")
 
 
 @dataclass(slots=True)
 class Rounds:
-    """Answers a second, and the median and the 99th percentile of what one takes in each round, in ms."""
+    """The throughput of each round, with its median and 99th percentile latency in milliseconds."""
 
     pace: Pace = field(default_factory=Pace)
     p50: list[float] = field(default_factory=list)
@@ -40,32 +41,36 @@ class Rounds:
 
 
 Results = dict[int | str, Rounds]
-"""By how many are in flight, and "member"."""
+"""Statistics by concurrency level, plus the key "member"."""
 
 
 def run() -> Iterator[Measure]:
-    ours, floor = asyncio.run(_both())
-    for flight in FLIGHTS:
-        mine, bare = ours[flight], floor[flight]
-        yield from rates(f"discord.me_{flight}", "/s", mine.pace, bare.pace)
-        # People wait by the clock, so these have no ratio.
-        yield Measure(f"discord.me_{flight}_p50_ms", median(mine.p50), "ms", median(bare.p50))
-        yield Measure(f"discord.me_{flight}_p99_ms", median(mine.p99), "ms", median(bare.p99))
-    yield from rates("discord.me_member", "/s", ours["member"].pace, floor[FLIGHTS[-1]].pace)
+    actual, baseline = asyncio.run(_both())
+    for concurrency in FLIGHTS:
+        actual_stats, baseline_stats = actual[concurrency], baseline[concurrency]
+        yield from rates(f"discord.me_{concurrency}", "/s", actual_stats.pace, baseline_stats.pace)
+        # Latency is wall-clock time, so it has no CPU ratio.
+        yield Measure(
+            f"discord.me_{concurrency}_p50_ms", median(actual_stats.p50), "ms", median(baseline_stats.p50)
+        )
+        yield Measure(
+            f"discord.me_{concurrency}_p99_ms", median(actual_stats.p99), "ms", median(baseline_stats.p99)
+        )
+    yield from rates("discord.me_member", "/s", actual["member"].pace, baseline[FLIGHTS[-1]].pace)
 
 
 async def _both() -> tuple[Results, Results]:
-    ours: Results = defaultdict(Rounds)
-    floor: Results = defaultdict(Rounds)
-    with folder() as place:
+    actual: Results = defaultdict(Rounds)
+    baseline: Results = defaultdict(Rounds)
+    with folder() as directory:
         for _ in range(ROUNDS):
-            await _patiently(_measured(floor, place, bare=True))
-            await _patiently(_measured(ours, place, bare=False))
-    return ours, floor
+            await _patiently(_measured(baseline, directory, bare=True))
+            await _patiently(_measured(actual, directory, bare=False))
+    return actual, baseline
 
 
 async def _patiently(measuring: Coroutine[Any, Any, None]) -> None:
-    """On a busy machine it takes longer, and says so."""
+    """Await a measurement, printing a notice every minute while it runs."""
     task = asyncio.create_task(measuring)
     while not (await asyncio.wait({task}, timeout=60))[0]:
         print("discord: still measuring, since this machine is busy", file=sys.stderr, flush=True)
@@ -76,7 +81,7 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
     discord = Discord(checks=False)
     discord.patience = None
     await discord.start()
-    given = environment(
+    env = environment(
         place,
         DISCORD_TOKEN=discord.token,
         CONVENOR_DISCORD_API_URL=discord.base,
@@ -86,15 +91,15 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
     process: asyncio.subprocess.Process | Started
     with (place / "log").open("wb") as log:
         if bare:
-            words = "-m", "tests.bench.bare_discord", discord.base, discord.token
-            process = await asyncio.create_subprocess_exec(sys.executable, *words, env=given, stderr=log)
+            args = "-m", "tests.bench.bare_discord", discord.base, discord.token
+            process = await asyncio.create_subprocess_exec(sys.executable, *args, env=env, stderr=log)
         else:
-            process = started(["run"], place, given, out=log, err=log)
+            process = started(["run"], place, env, out=log, err=log)
     try:
         await discord.until(lambda: discord.identified > 0, LONGEST_START)
         await asyncio.gather(*(_use(discord, STRANGER, "inbox") for _ in range(WARM)))
-        for flight in FLIGHTS:
-            await _round(results[flight], discord, flight, STRANGER, process.pid)
+        for concurrency in FLIGHTS:
+            await _round(results[concurrency], discord, concurrency, STRANGER, process.pid)
         if not bare:
             if "member" not in results:
                 await _use(discord, MEMBER, "wg", line="group create Small")
@@ -109,34 +114,34 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
 
 
 async def _round(rounds: Rounds, discord: Discord, flight: int, who: dict[str, Any], process: int) -> None:
-    left = CALLS
-    taken: list[float] = []
+    remaining = CALLS
+    latencies: list[float] = []
 
-    async def one_after_the_other() -> None:
-        nonlocal left
-        while left > 0:
-            left -= 1
-            taken.append(await _use(discord, who, "inbox"))
+    async def run_client() -> None:
+        nonlocal remaining
+        while remaining > 0:
+            remaining -= 1
+            latencies.append(await _use(discord, who, "inbox"))
 
-    pace = Pace(process)
-    with pace.of(CALLS):
-        await asyncio.gather(*(one_after_the_other() for _ in range(flight)))
-    cuts = quantiles(taken, n=100)
-    rounds.pace.clock += pace.clock
-    rounds.pace.processor += pace.processor
-    rounds.p50.append(1000 * cuts[49])
-    rounds.p99.append(1000 * cuts[98])
+    throughput = Pace(process)
+    with throughput.of(CALLS):
+        await asyncio.gather(*(run_client() for _ in range(flight)))
+    percentiles = quantiles(latencies, n=100)
+    rounds.pace.clock += throughput.clock
+    rounds.pace.processor += throughput.processor
+    rounds.p50.append(1000 * percentiles[49])
+    rounds.p99.append(1000 * percentiles[98])
 
 
 async def _use(discord: Discord, who: dict[str, Any], command: str, **given: str) -> float:
-    """Seconds until a command is answered."""
+    """Send a command, and return the seconds until it is answered."""
     options: list[dict[str, Any]] = [{"type": 3, "name": key, "value": value} for key, value in given.items()]
     data = {"id": payloads.snowflake(), "name": command, "type": 1, "options": options}
     payload = payloads.interaction(2, data, who)
     start = time.perf_counter()
-    answer = await discord.interact(payload, "")
-    if answer["type"] == 5:  # On a busy machine the bot says that the answer comes later.
+    response = await discord.interact(payload, "")
+    if response["type"] == 5:  # On a busy machine the bot defers its response.
         await discord.until(lambda: bool(discord.followed.get(payload["token"])), None)
     else:
-        assert answer["type"] == 4
+        assert response["type"] == 4
     return time.perf_counter() - start

@@ -1,5 +1,4 @@
-"""Parsing of a typed line, beside discord.py's own dispatch of the same line to an empty command
-with as many commands registered."""
+"""Command parsing speed, against discord.py's dispatch of the same line with as many commands registered."""
 
 from __future__ import annotations
 
@@ -25,17 +24,17 @@ def run() -> Iterator[Measure]:
     request = Request(
         id="1", actor=account("ana"), channel=where("ana", "#main"), source=RequestSource.LINE, line=LINE
     )
-    ours, floor = Pace(), Pace()
+    actual, baseline = Pace(), Pace()
     for _ in range(ROUNDS):
-        with ours.of(CALLS):
+        with actual.of(CALLS):
             for _ in range(CALLS):
                 engine.parser.parse(request)
-        asyncio.run(_discord(len(engine.specs), floor))
-    yield from rates("dispatch.prepare", "lines/s", ours, floor)
+        asyncio.run(_discord(len(engine.specs), baseline))
+    yield from rates("dispatch.prepare", "lines/s", actual, baseline)
 
 
 async def _discord(count: int, pace: Pace) -> None:
-    """Lines a second through discord.py: prefix, command, converted arguments, empty callback."""
+    """Measure discord.py's prefix matching, command lookup, argument conversion and an empty callback."""
     import discord
     from discord.ext import commands
 

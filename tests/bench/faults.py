@@ -1,10 +1,11 @@
-"""What is lost and what is repeated when things fail: kills, restored backups, outages, a cut COMMIT, a full disk, a
-clock that leaps.
+"""Fault injection that counts lost and duplicated work.
 
     python -m tests.bench.faults [kills restores outages commits disk clock]
 
-It stays on this machine, stops by itself after some minutes, and ends only processes that it started. Without
-PostgreSQL, its lines are left out. `docs/guarantees.md` has the table. tests/bench/test_faults.py is the short form.
+The faults are process kills, restored backups, platform outages, an interrupted COMMIT, a full disk and
+clock jumps. The run uses loopback, stops after a few minutes and kills only processes that it started.
+PostgreSQL rows are omitted if no server is available. `docs/guarantees.md` has the results, and
+tests/bench/test_faults.py is the short version.
 """
 
 from __future__ import annotations
@@ -42,129 +43,133 @@ LENGTHS = {
     "2 hours": (timedelta(hours=2), 8),
     "2 days": (timedelta(days=2), 4),
 }
-"""Of outages, and how often each."""
+"""The duration of each outage, and how often it is repeated."""
 AT_ONCE = 8
-"""Requests that one fault meets."""
+"""The number of requests in flight when a fault occurs."""
 
 
 def _between(least: float, most: float) -> float:
-    """Another number each time."""
-    drawn = int.from_bytes(sha256(generate_key().encode()).digest()[:8]) / 2**64
-    return least + (most - least) * drawn
+    fraction = int.from_bytes(sha256(generate_key().encode()).digest()[:8]) / 2**64
+    return least + (most - least) * fraction
 
 
 async def kills(url: str, times: int, instances: int = 1) -> Tally:
-    """At random moments, under load."""
+    """Kill the process at random times under load."""
     with TemporaryDirectory(prefix="convenor-") as folder:
         pauses = [_between(SHORTEST, LONGEST) for _ in range(times)]
         return await survived(url, Path(folder), pauses, instances)
 
 
 async def away(length: timedelta, times: int) -> Tally:
-    """Slack and Discord are away, each time in another way."""
-    tally = NOTHING
-    for way in islice(cycle(outages.Way), times):
+    """Take Slack and Discord offline repeatedly, cycling through the failure modes."""
+    counts = NOTHING
+    for mode in islice(cycle(outages.Way), times):
         with TemporaryDirectory(prefix="convenor-") as folder:
-            tally += await outages.away(f"sqlite:///{folder}/town.db", length, way)
-    return tally
+            counts += await outages.away(f"sqlite:///{folder}/discord_bot.db", length, mode)
+    return counts
 
 
 async def commits(url: str, times: int) -> Tally:
-    """PostgreSQL does what a COMMIT says, and the connection is cut before it can answer."""
+    """Cut the connection after PostgreSQL has committed but before it can confirm."""
     with TemporaryDirectory(prefix="wire") as folder, Wire(url, Path(folder)) as wire:
-        room = sample_feature.build(wire.url, {}, VirtualClock(START))
-        await room.engine.handle(request("/tea house Ceylon", "house"))
-        asked = [f"cut {number}" for number in range(times)]
+        app = sample_feature.build(wire.url, {}, VirtualClock(START))
+        await app.engine.handle(request("/tea house Ceylon", "house"))
+        keys = [f"cut {number}" for number in range(times)]
         accepted = []
-        for key in asked:
+        for key in keys:
             wire.cut = True
-            accepted += await _cups(room, [key])
-        return await _drunk(room, accepted)
+            accepted += await _cups(app, [key])
+        return await _drunk(app, accepted)
 
 
 async def disk(folder: Path, times: int) -> Tally:
-    """No file can grow any more. Some are told so, nothing is thrown away, and all goes on when there is room."""
-    room = sample_feature.build(f"sqlite:///{folder / 'tea.db'}", {}, VirtualClock(START))
-    await room.engine.handle(request("/tea house Ceylon", "house"))
+    """Write until the disk is full and requests are rejected, then free the space and continue."""
+    app = sample_feature.build(f"sqlite:///{folder / 'tea.db'}", {}, VirtualClock(START))
+    await app.engine.handle(request("/tea house Ceylon", "house"))
     accepted = []
-    for time in range(times):
+    for attempt in range(times):
         with full(folder):
             refused = False
             for number in range(200):
-                keys = [f"full {time} {number} {each}" for each in range(AT_ONCE)]
-                done = await _cups(room, keys)
-                accepted += done
-                if refused := len(done) < len(keys):
+                keys = [f"full {attempt} {number} {index}" for index in range(AT_ONCE)]
+                succeeded = await _cups(app, keys)
+                accepted += succeeded
+                if refused := len(succeeded) < len(keys):
                     break
             assert refused, "the disk was not full"
-        accepted += await _cups(room, [f"room {time}"])
-    return await _drunk(room, accepted)
+        accepted += await _cups(app, [f"room {attempt}"])
+    return await _drunk(app, accepted)
 
 
 @contextmanager
 def full(folder: Path) -> Iterator[None]:
-    """As for a quota: the largest file of the database can take only little more."""
-    _, most = resource.getrlimit(resource.RLIMIT_FSIZE)
-    largest = max(each.stat().st_size for each in folder.iterdir())
-    resource.setrlimit(resource.RLIMIT_FSIZE, (largest + 100_000, most))
+    """Simulate a disk quota by letting the largest database file grow by only 100 kB."""
+    _, hard_limit = resource.getrlimit(resource.RLIMIT_FSIZE)
+    largest = max(path.stat().st_size for path in folder.iterdir())
+    resource.setrlimit(resource.RLIMIT_FSIZE, (largest + 100_000, hard_limit))
     try:
         yield
     finally:
-        resource.setrlimit(resource.RLIMIT_FSIZE, (most, most))
+        resource.setrlimit(resource.RLIMIT_FSIZE, (hard_limit, hard_limit))
 
 
 async def _cups(room: sample_feature.TeaRoom, keys: list[str]) -> list[str]:
-    """Which of these requests were accepted."""
-    answers = await asyncio.gather(*(room.engine.handle(request("/tea cup", key)) for key in keys))
+    """Send one request per key concurrently, and return the keys that were accepted."""
+    replies = await asyncio.gather(*(room.engine.handle(request("/tea cup", key)) for key in keys))
     return [
-        key
-        for key, answer in zip(keys, answers, strict=True)
-        if isinstance(answer, Reply) and answer.accepted
+        key for key, reply in zip(keys, replies, strict=True) if isinstance(reply, Reply) and reply.accepted
     ]
 
 
 async def _drunk(room: sample_feature.TeaRoom, accepted: list[str]) -> Tally:
-    """Every accepted cup is there once. What was refused may have been done, and then the person was told so."""
+    """Count accepted requests that were lost or applied twice, and close the app.
+
+    A rejected request may still have been applied, in which case the user was told so.
+    """
     entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
     cups = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
-    again = await _cups(room, accepted)
+    replayed = await _cups(room, accepted)
     after = await room.store.read(lambda tx: sample_feature.cups(tx, GROUP))
     await room.close()
     repeated = sum(times - 1 for times in cups.values()) + after - len(cups)
-    return Tally(len(accepted), max(len(accepted) - len(cups), 0) + len(accepted) - len(again), repeated)
+    return Tally(len(accepted), max(len(accepted) - len(cups), 0) + len(accepted) - len(replayed), repeated)
 
 
 async def clock(url: str, times: int) -> Tally:
-    """The system's clock leaps by up to two months, ahead or back, and is set right some hours later. Nothing may be
-    done before its time, nor be left out."""
-    shown, running = START.timestamp(), 0.0
+    """Move the system clock by up to two months either way, and correct it a few hours later.
+
+    A job that fires early or never counts as lost.
+    """
+    wall_time, monotonic_time = START.timestamp(), 0.0
     gateway = Faulty()
-    room = sample_feature.build(url, {"console": gateway}, SystemClock(lambda: shown, lambda: running))
-    await room.engine.handle(request("/tea house Ceylon", "house"))
-    dues: dict[str, float] = {}
+    app = sample_feature.build(
+        url, {"console": gateway}, SystemClock(lambda: wall_time, lambda: monotonic_time)
+    )
+    await app.engine.handle(request("/tea house Ceylon", "house"))
+    due_times: dict[str, float] = {}
     early: set[str] = set()
-    for time in range(times):
-        await room.engine.handle(request("/tea cup", f"cup {time}"))
-        due = dues[f"C-{time + 1}"] = running + 3600 * _between(1, 30)
-        promise = partial(
+    for index in range(times):
+        await app.engine.handle(request("/tea cup", f"cup {index}"))
+        due = due_times[f"C-{index + 1}"] = monotonic_time + 3600 * _between(1, 30)
+        schedule = partial(
             outbox.schedule_job,
             kind="tea whistle",
-            subject=f"cup{GROUP}x{time + 1}",
+            subject=f"cup{GROUP}x{index + 1}",
             due_at=START + timedelta(seconds=due),
         )
-        await room.store.write(promise)
-        leap = _between(180, 60 * 86400) * (1 if _between(-1, 1) > 0 else -1)
-        for moved in (leap, 0.0, 0.0, -leap, 0.0, 0.0, 0.0, 0.0):
-            shown, running = shown + moved + 3600, running + 3600
-            await room.scheduler.run_pending()
-            early |= {cup for cup in await _whistled(room) if dues[cup] > running}
-    shown, running = shown + 2 * 86400, running + 2 * 86400
-    await room.scheduler.run_pending()
-    done = Counter(await _whistled(room))
-    await room.close()
-    said = Counter(gateway.posted)
-    repeated = sum(done.values()) - len(done) + sum(said.values()) - len(said)
-    return Tally(len(dues), len(early) + len(dues.keys() - done.keys()), repeated)
+        await app.store.write(schedule)
+        jump = _between(180, 60 * 86400) * (1 if _between(-1, 1) > 0 else -1)
+        for moved in (jump, 0.0, 0.0, -jump, 0.0, 0.0, 0.0, 0.0):
+            wall_time, monotonic_time = wall_time + moved + 3600, monotonic_time + 3600
+            await app.scheduler.run_pending()
+            early |= {cup for cup in await _whistled(app) if due_times[cup] > monotonic_time}
+    wall_time, monotonic_time = wall_time + 2 * 86400, monotonic_time + 2 * 86400
+    await app.scheduler.run_pending()
+    fired = Counter(await _whistled(app))
+    await app.close()
+    posted = Counter(gateway.posted)
+    repeated = sum(fired.values()) - len(fired) + sum(posted.values()) - len(posted)
+    return Tally(len(due_times), len(early) + len(due_times.keys() - fired.keys()), repeated)
 
 
 async def _whistled(room: sample_feature.TeaRoom) -> list[str]:
@@ -172,17 +177,17 @@ async def _whistled(room: sample_feature.TeaRoom) -> list[str]:
     return [entry.subject for entry in entries if entry.kind == "tea.whistle"]
 
 
-# The table
+# The results table
 
 
 def scenes(wanted: list[str], folder: Path, fresh: Callable[[], str] | None) -> Iterator[Scene]:
-    """(what fails, how often, what becomes of it). `fresh` gives a new database on PostgreSQL."""
+    """Yield (description, repetitions, coroutine) for each selected fault."""
 
-    def sqlite() -> str:
+    def make_sqlite_url() -> str:
         return f"sqlite:///{folder / f'{next(_NUMBERS)}.db'}"
 
     if not wanted or "kills" in wanted:
-        yield "the process is killed, SQLite", KILLS, kills(sqlite(), KILLS)
+        yield "the process is killed, SQLite", KILLS, kills(make_sqlite_url(), KILLS)
         if fresh:
             yield "the same, two instances on PostgreSQL", KILLS, kills(fresh(), KILLS, instances=2)
     if not wanted or "restores" in wanted:
@@ -190,16 +195,16 @@ def scenes(wanted: list[str], folder: Path, fresh: Callable[[], str] | None) -> 
         rounds.mkdir()
         yield "a backup is restored, SQLite", RESTORES, restores.results_hold(rounds, RESTORES, _between)
     if not wanted or "outages" in wanted:
-        for name, (length, times) in LENGTHS.items():
-            yield f"Slack and Discord are away for {name}", times, away(length, times)
+        for name, (duration, times) in LENGTHS.items():
+            yield f"Slack and Discord are away for {name}", times, away(duration, times)
     if fresh and (not wanted or "commits" in wanted):
         yield "PostgreSQL is cut off inside COMMIT", 50, commits(fresh(), 50)
     if not wanted or "disk" in wanted:
-        full = folder / "full"
-        full.mkdir()
-        yield "the disk is full, SQLite", 20, disk(full, 20)
+        disk_folder = folder / "full"
+        disk_folder.mkdir()
+        yield "the disk is full, SQLite", 20, disk(disk_folder, 20)
     if not wanted or "clock" in wanted:
-        yield "the clock leaps, ahead or back", LEAPS, clock(sqlite(), LEAPS)
+        yield "the clock leaps, ahead or back", LEAPS, clock(make_sqlite_url(), LEAPS)
 
 
 Scene = tuple[str, int, Coroutine[Any, Any, Tally]]
@@ -207,28 +212,31 @@ _NUMBERS = count()
 
 
 def main(wanted: list[str]) -> int:
-    """Returns 1 where anything was lost or repeated."""
+    """Print the results table, and return 1 if anything was lost or duplicated."""
     shared = postgres.make_folder()
     watcher = postgres.watch(shared)
-    whole = NOTHING
+    total = NOTHING
     print("| what fails | how often | accepted meanwhile | lost | repeated without a mark |")
     print("|---|---|---|---|---|", flush=True)
     try:
         try:
             needs_server = not wanted or "kills" in wanted or "commits" in wanted
-            fresh = partial(postgres.Databases(shared).another, empty=True) if needs_server else None
+            make_postgres_url = (
+                partial(postgres.Databases(shared).another, empty=True) if needs_server else None
+            )
         except postgres.NoServer:
-            fresh = None
+            make_postgres_url = None
         with TemporaryDirectory(prefix="convenor-") as folder:
-            for name, times, scene in scenes(wanted, Path(folder), fresh):
-                tally = asyncio.run(scene)
-                whole += tally
+            for name, times, scenario in scenes(wanted, Path(folder), make_postgres_url):
+                counts = asyncio.run(scenario)
+                total += counts
                 print(
-                    f"| {name} | {times} | {tally.accepted:,} | {tally.lost} | {tally.repeated} |", flush=True
+                    f"| {name} | {times} | {counts.accepted:,} | {counts.lost} | {counts.repeated} |",
+                    flush=True,
                 )
     finally:
         postgres.end(shared, watcher)
-    return 1 if whole.lost or whole.repeated else 0
+    return 1 if total.lost or total.repeated else 0
 
 
 if __name__ == "__main__":

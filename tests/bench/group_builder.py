@@ -1,4 +1,4 @@
-"""A working group of any size, made by the shortest way: what a bench measures comes after."""
+"""Fast construction of a working group of any size, as the setup for a benchmark."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _USUAL = {name: field.default for name, field in MembershipRow.model_fields.item
 
 
 class Hall:
-    """One group with one poll in it, `P-1`, and `size` members on its roll besides the coordinator."""
+    """An app with one group, one poll (P-1), and `size` members besides the coordinator."""
 
     def __init__(self, folder: Path, size: int) -> None:
         self.path = folder / "convenor.db"
@@ -38,51 +38,51 @@ class Hall:
         self._count = 0
 
     async def found(self) -> None:
-        """The group, with nobody but its coordinator."""
+        """Create the group with only its coordinator."""
         await self.says(CREATOR, '/group create "Bench"')
         await self.says(CREATOR, "/member join government")
 
     async def fill(self, parts: int = 0) -> None:
-        """All its members, and a poll that they can vote on; with so many parts."""
+        """Add all members and open a poll, which is multipart if `item_count` is not zero."""
         if not self._count:
             await self.found()
         await self.app.store.write(self._seats, long=True)
-        more = f' parts:"{"|".join(f"Chapter {n}" for n in range(1, parts + 1))}"' if parts else ""
-        await self.says(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{more}')
+        items_option = f' parts:"{"|".join(f"Chapter {n}" for n in range(1, parts + 1))}"' if parts else ""
+        await self.says(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{items_option}')
 
     def _seats(self, tx: UnitOfWork) -> None:
         stakeholders = [row[0] for row in list(tx.exec(sa.select(table(StakeholderRow).c.id)))]
-        seats = []
+        memberships = []
         for number in range(self.size):
             name = voter(number)
             person = tx.save(PersonRow(name=name, language="", zone="", created_at=START)).id
             tx.add(AccountRow(ref=str(account(name)), person_id=person))
-            seats.append(
+            memberships.append(
                 {
                     **_USUAL,
                     "group_id": 1,
                     "person_id": person,
                     "number": number + 2,
                     "name": name,
-                    "folded": name,
-                    "since": START,
+                    "normalized_name": name,
+                    "joined_at": START,
                     "held_since": START,
                     "stakeholder_id": stakeholders[number % len(stakeholders)],
                 }
             )
-        if seats:
-            tx.exec(sa.insert(MembershipRow), params=seats)
+        if memberships:
+            tx.exec(sa.insert(MembershipRow), params=memberships)
 
     async def cast_all(self) -> None:
-        """Everybody's ballot, put in by the shortest way."""
+        """Insert a ballot for every member directly into the database."""
 
-        def put(tx: UnitOfWork) -> None:
+        def insert(tx: UnitOfWork) -> None:
             add_ballots(tx, 1, self.size)
 
-        await self.app.store.write(put, long=True)
+        await self.app.store.write(insert, long=True)
 
     async def says(self, name: str, line: str) -> Response:
-        """The whole way: request in, durable commit, answer out. Raises AssertionError when refused."""
+        """Run a command through the whole engine, and assert that it is accepted."""
         self._count += 1
         request = Request(
             id=f"bench {self._count}",
@@ -92,39 +92,42 @@ class Hall:
             line=line,
             known=PlatformInfo(name=name),
         )
-        answer = await self.app.engine.handle(request)
-        assert isinstance(answer, Reply), answer
-        assert answer.accepted, answer
-        return answer
+        reply = await self.app.engine.handle(request)
+        assert isinstance(reply, Reply), reply
+        assert reply.accepted, reply
+        return reply
 
     async def close_polls(self, after: timedelta = timedelta(days=7)) -> None:
-        """Lets the deadline come: the polls close. What else is due then waits."""
+        """Advance the clock and close the polls that are due, leaving other jobs pending."""
         self.clock.move(after)
         async for _ in self.timers("poll expire"):
             pass
 
     async def timers(self, *kinds: str) -> AsyncIterator[None]:
-        """Runs those that are due one by one, and those that they set: a large poll is counted in steps."""
+        """Run due jobs of these kinds and the jobs that they schedule, yielding after each.
+
+        A large poll is counted in several jobs.
+        """
         while due := [
-            timer
+            job
             for priority in Priority
-            for timer in await self.app.jobs.claim_timers(self.clock.now(), {priority: 100_000})
-            if timer.kind in kinds
+            for job in await self.app.jobs.claim_timers(self.clock.now(), {priority: 100_000})
+            if job.kind in kinds
         ]:
-            for timer in due:
-                await run_timer(self.app.engine, timer)
+            for job in due:
+                await run_timer(self.app.engine, job)
                 yield
 
 
 def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
-    """One ballot of each member in a poll."""
+    """Insert one ballot per member into a poll."""
     poll = polls.by_id(tx, poll_id)
     assert poll is not None
     digest = poll.digests.of_voter(())
     ballots = [
         {
             "poll_id": poll_id,
-            "seat_id": number + 2,
+            "membership_id": number + 2,
             "digest": digest,
             "choice": ("yes", "no", "abstain")[number % 3],
             "choice_salt": "s" * 23,

@@ -1,5 +1,4 @@
-"""What others cost: a vote and an inbox among many groups, a vote while a poll opens for thousands, and the daily
-messages of a large group."""
+"""Scaling: a vote and an inbox among many groups, a vote while a large poll opens, and daily messages."""
 
 from __future__ import annotations
 
@@ -14,18 +13,18 @@ from tests.bench.measure import Measure, Times, at_most, seconds, worked
 from tests.support import growth
 
 MOST_GROWTH = 1.2
-"""How many times as many steps of SQLite 1,000 groups may take as 10."""
+"""The limit on the ratio of SQLite steps with 1,000 groups to those with 10."""
 MEMBERS = 5_000
 MOST_WAIT = 0.2
-"""Seconds that a vote may take while a poll opens for all members."""
+"""The limit on a vote's latency while a poll opens for all members."""
 READERS = 500
 MOST_MESSAGE = 0.006
-"""Seconds of the processor for one daily message about five polls."""
+"""The limit on CPU time for one daily message about five polls."""
 
 
 def run() -> Iterator[Measure]:
-    with folder() as place:
-        few, many = asyncio.run(growth.measure(place))
+    with folder() as directory:
+        few, many = asyncio.run(growth.measure(directory))
     for name in ("vote", "inbox"):
         yield at_most(f"growth.{name}", many[name] / few[name], "times", MOST_GROWTH)
     yield seconds(f"opening.{MEMBERS}_wait_s", asyncio.run(_slowest_vote()), MOST_WAIT)
@@ -33,55 +32,55 @@ def run() -> Iterator[Measure]:
 
 
 async def _slowest_vote() -> Times:
-    """While a poll opens, and its members are noted for the daily message."""
-    taken, opened = Times(), False
-    with folder() as place:
-        hall = Hall(place, MEMBERS)
-        await hall.fill()
-        await hall.app.scheduler.run_pending()
+    """Time the slowest vote while a poll opens and its members' daily messages are scheduled."""
+    timings, opened = Times(), False
+    with folder() as directory:
+        group = Hall(directory, MEMBERS)
+        await group.fill()
+        await group.app.scheduler.run_pending()
 
         async def vote() -> None:
             number = 0
             while not opened:
-                with taken.round():
-                    await hall.says(
+                with timings.round():
+                    await group.says(
                         voter(number % MEMBERS), f"/vote P-1 {('yes', 'no')[number // MEMBERS % 2]}"
                     )
                 number += 1
 
         voting = asyncio.create_task(vote())
-        await hall.says(CREATOR, '/poll open "Now all?" closes:"in 2 days"')
-        while (due := await hall.app.scheduler.find_next_due()) and due < hall.clock.now() + timedelta(
+        await group.says(CREATOR, '/poll open "Now all?" closes:"in 2 days"')
+        while (due := await group.app.scheduler.find_next_due()) and due < group.clock.now() + timedelta(
             minutes=1
         ):
-            hall.clock.move_to(max(due, hall.clock.now()))
-            await hall.app.scheduler.run_pending()
+            group.clock.move_to(max(due, group.clock.now()))
+            await group.app.scheduler.run_pending()
         opened = True
         await voting
-        await hall.app.close()
-    taken.clock, taken.processor = [max(taken.clock)], [max(taken.processor)]
-    return taken
+        await group.app.close()
+    timings.clock, timings.processor = [max(timings.clock)], [max(timings.processor)]
+    return timings
 
 
 async def _daily_message() -> float:
-    """Seconds of the processor for each, on the morning before five polls close."""
-    with folder() as place:
-        hall = Hall(place, READERS)
-        await hall.app.close()
-        posted = RecordingGateway()
-        hall.app = build(
-            f"sqlite:///{hall.path}", {PLATFORM: posted}, clock=hall.clock, card_rest=timedelta(0)
+    """Return the CPU seconds per daily message on the morning before five polls close."""
+    with folder() as directory:
+        group = Hall(directory, READERS)
+        await group.app.close()
+        gateway = RecordingGateway()
+        group.app = build(
+            f"sqlite:///{group.path}", {PLATFORM: gateway}, clock=group.clock, card_rest=timedelta(0)
         )
-        await hall.fill()
+        await group.fill()
         for number in range(4):
-            await hall.says(CREATOR, f'/poll open "And part {number}?" closes:"in 7 days"')
-        taken = 0.0
-        while len(posted.take()) < READERS:
-            due = await hall.app.scheduler.find_next_due()
+            await group.says(CREATOR, f'/poll open "And part {number}?" closes:"in 7 days"')
+        elapsed = 0.0
+        while len(gateway.take()) < READERS:
+            due = await group.app.scheduler.find_next_due()
             assert due is not None
-            hall.clock.move_to(due)
+            group.clock.move_to(due)
             start = worked()
-            await hall.app.scheduler.run_pending()
-            taken = worked() - start
-        await hall.app.close()
-    return taken / READERS
+            await group.app.scheduler.run_pending()
+            elapsed = worked() - start
+        await group.app.close()
+    return elapsed / READERS

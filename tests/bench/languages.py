@@ -1,4 +1,4 @@
-"""What do languages cost that nobody uses? The same line with the tables of all languages, and with none."""
+"""The cost of unused languages: parsing one line with all catalogues installed, and with none."""
 
 from __future__ import annotations
 
@@ -27,30 +27,30 @@ def run() -> Iterator[Measure]:
     request = Request(
         id="1", actor=account("ana"), channel=where("ana", "#main"), source=RequestSource.LINE, line=LINE
     )
-    all_there, none_there = Pace(), Pace()
-    ours = catalog.FOLDER
+    with_catalogs, without_catalogs = Pace(), Pace()
+    catalog_folder = catalog.FOLDER
     with TemporaryDirectory() as empty:
-        folders = [(all_there, ours), (none_there, Path(empty))]
+        folders = [(with_catalogs, catalog_folder), (without_catalogs, Path(empty))]
         for _ in range(ROUNDS):
-            folders.reverse()  # Whoever comes first finds the processor in another state.
-            for pace, folder in folders:
+            folders.reverse()  # Alternate the order, since the first run finds the CPU in a different state.
+            for throughput, folder in folders:
                 _open(folder)
                 engine.parser.parse(request)
-                with pace.of(CALLS):
+                with throughput.of(CALLS):
                     for _ in range(CALLS):
                         engine.parser.parse(request)
-    _open(ours)
-    yield from rates("languages.line", "lines/s", all_there, none_there)
+    _open(catalog_folder)
+    yield from rates("languages.line", "lines/s", with_catalogs, without_catalogs)
     tracemalloc.start()
     first = timed(lambda: engine.parser.parse(request))
-    kept, _ = tracemalloc.get_traced_memory()
+    retained_bytes, _ = tracemalloc.get_traced_memory()
     tracemalloc.stop()
     yield Measure("languages.first_line_ms", 1000 * first, "ms")
-    yield Measure("languages.memory_kib", kept / 1024, "KiB")
+    yield Measure("languages.memory_kib", retained_bytes / 1024, "KiB")
 
 
 def _open(folder: Path) -> None:
-    """As after a start, with the languages of this folder, and a person who speaks English."""
+    """Reset the caches and load this folder's catalogues, as for an English-speaking user after startup."""
     catalog.FOLDER = folder
     for cached in (input_words.known, input_words._known_of, input_words._telling, input_words.vocabulary):
         cached.cache_clear()

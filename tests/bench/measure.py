@@ -1,4 +1,4 @@
-"""What every bench gives, and how several rounds become one number."""
+"""Benchmark result types, and aggregation of several rounds into one figure."""
 
 from __future__ import annotations
 
@@ -18,9 +18,12 @@ ROUNDS = 5
 
 @frozen
 class Measure:
-    """`floor` is what the same work costs at the least, or our aim, in the same unit. `ratio` is how we compare:
-    above 1 we are better. It is of the processor's time, since the clock measures the disk and other programs.
-    Both are None where there is nothing to compare with."""
+    """One benchmark result.
+
+    `floor` is the baseline cost of the same work, or the target, in the same unit. A `ratio` above 1 is
+    better than the floor. It compares CPU time, since wall-clock time also measures the disk and other
+    programs. Both are None if there is nothing to compare with. The field names are keys in `bench.json`.
+    """
 
     name: str
     value: float
@@ -36,12 +39,12 @@ class Measure:
 
 @frozen
 class Tally:
-    """What became of `accepted` things while something failed: votes, timers, messages."""
+    """The numbers of votes, jobs and messages that were accepted, lost and repeated during a fault."""
 
     accepted: int
     lost: int
     repeated: int
-    """Without saying that they may be a repeat."""
+    """Duplicates that were not marked as a possible repeat."""
 
     def __add__(self, other: Tally) -> Tally:
         return Tally(self.accepted + other.accepted, self.lost + other.lost, self.repeated + other.repeated)
@@ -51,30 +54,32 @@ NOTHING = Tally(0, 0, 0)
 
 
 def rate(name: str, unit: str, ours: list[float], floor: list[float]) -> Measure:
-    """Things in a second of the processor, measured in turn: the ratio is the median of the rounds' ratios."""
-    ratios = [mine / least for mine, least in zip(ours, floor, strict=True)]
+    """Compare operations per CPU second. The ratio is the median of the ratios of the rounds."""
+    ratios = [value / base for value, base in zip(ours, floor, strict=True)]
     return Measure(name, median(ours), unit, median(floor), median(ratios))
 
 
 def at_most(name: str, value: float, unit: str, aim: float) -> Measure:
-    """Less is better, and `aim` is the most that it should be: with a ratio of 1 or more it is reached."""
+    """Compare a value with its upper limit. A ratio of 1 or more means that the limit is met."""
     return Measure(name, value, unit, aim, aim / value)
 
 
 def worked(process: int | None = None) -> float:
-    """Seconds that the processor worked for a process so far, by its number; None for this one. Of other processes
-    only Linux tells it, and without the threads that have ended."""
+    """Return the CPU time used by a process, or by this one if `pid` is None.
+
+    Other processes can be measured only on Linux, and their finished threads are not included.
+    """
     if process is None:
         return time.process_time()
     nanoseconds = 0
     for thread in Path(f"/proc/{process}/task").iterdir():
-        with suppress(OSError):  # It has just ended.
+        with suppress(OSError):  # The thread has just exited.
             nanoseconds += int((thread / "schedstat").read_text(encoding="ascii").split()[0])
     return nanoseconds / 1e9
 
 
 class Times:
-    """Seconds that each round took: by the clock, and of the processor."""
+    """The wall-clock and CPU seconds of each round."""
 
     def __init__(self, process: int | None = None) -> None:
         self.clock: list[float] = []
@@ -83,24 +88,23 @@ class Times:
 
     @contextmanager
     def round(self) -> Iterator[None]:
-        clock, processor = time.perf_counter(), worked(self._process)
+        wall_start, cpu_start = time.perf_counter(), worked(self._process)
         yield
-        self.clock.append(time.perf_counter() - clock)
-        self.processor.append(worked(self._process) - processor)
+        self.clock.append(time.perf_counter() - wall_start)
+        self.processor.append(worked(self._process) - cpu_start)
 
 
 def seconds(name: str, ours: Times, floor: Times | float) -> Measure:
-    """The median of the rounds, beside a floor or an aim."""
+    """Compare the median duration of the rounds with a baseline, or with a target in seconds."""
     if isinstance(floor, Times):
-        least, least_work = median(floor.clock), median(floor.processor)
+        baseline_wall, baseline_cpu = median(floor.clock), median(floor.processor)
     else:
-        least = least_work = floor
-    return Measure(name, median(ours.clock), "s", least, least_work / median(ours.processor))
+        baseline_wall = baseline_cpu = floor
+    return Measure(name, median(ours.clock), "s", baseline_wall, baseline_cpu / median(ours.processor))
 
 
 class Pace:
-    """How many things a second were done: by the clock, and by the time that the processor worked for them. Other
-    programs disturb the first, not the second."""
+    """Operations per wall-clock second and per CPU second in each round. Other load affects only the former."""
 
     def __init__(self, process: int | None = None) -> None:
         self.clock: list[float] = []
@@ -109,22 +113,22 @@ class Pace:
 
     @contextmanager
     def of(self, things: int) -> Iterator[None]:
-        """One round."""
-        clock, processor = time.perf_counter(), worked(self._process)
+        """Measure one round of the given number of operations."""
+        wall_start, cpu_start = time.perf_counter(), worked(self._process)
         yield
-        self.clock.append(things / (time.perf_counter() - clock))
-        self.processor.append(things / (worked(self._process) - processor))
+        self.clock.append(things / (time.perf_counter() - wall_start))
+        self.processor.append(things / (worked(self._process) - cpu_start))
 
 
 def rates(name: str, unit: str, ours: Pace, floor: Pace) -> Iterator[Measure]:
-    """Things in a second of the clock, then in a second of the processor. Both have the same ratio."""
-    working = rate(f"{name}.processor", unit, ours.processor, floor.processor)
-    yield Measure(name, median(ours.clock), unit, median(floor.clock), working.ratio)
-    yield working
+    """Yield the wall-clock rate, then the CPU rate. Both carry the CPU ratio."""
+    cpu_rate = rate(f"{name}.processor", unit, ours.processor, floor.processor)
+    yield Measure(name, median(ours.clock), unit, median(floor.clock), cpu_rate.ratio)
+    yield cpu_rate
 
 
 def timed(act: Callable[[], object]) -> float:
-    """Seconds that it takes, with the garbage of others collected before."""
+    """Return the seconds that a call takes, after collecting earlier garbage."""
     gc.collect()
     start = time.perf_counter()
     act()

@@ -1,4 +1,4 @@
-"""What a long outbox costs: how long a new card waits, and the steps to claim a batch or find the next due time."""
+"""The cost of a long outbox: the delay of a new card, and the steps to claim a batch or find the next due time."""
 
 from __future__ import annotations
 
@@ -52,13 +52,13 @@ class ThrottledGateway(RecordingGateway):
 
 
 def run() -> Iterator[Measure]:
-    with folder() as place:
-        seconds = asyncio.run(_measure_card_wait(place))
-    yield at_most(f"outbox.{MANY}_card_s", seconds, "s", MAX_WAIT_SECONDS)
+    with folder() as directory:
+        elapsed = asyncio.run(_measure_card_wait(directory))
+    yield at_most(f"outbox.{MANY}_card_s", elapsed, "s", MAX_WAIT_SECONDS)
     steps = []
     for waiting in (FEW, MANY):
-        with folder() as place:
-            steps.append(asyncio.run(count_steps(place, waiting)))
+        with folder() as directory:
+            steps.append(asyncio.run(count_steps(directory, waiting)))
     few, many = steps
     for name in ("claim", "next_due"):
         yield at_most(f"outbox.{name}", many[name] / few[name], "times", MAX_GROWTH)
@@ -74,34 +74,34 @@ def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
 
 
 async def _make_hall(place: Path, gateway: RecordingGateway, waiting: int) -> Hall:
-    hall = Hall(place, 3)
-    await hall.app.close()
-    hall.app = build(f"sqlite:///{hall.path}", {PLATFORM: gateway}, clock=hall.clock)
-    await hall.fill()
-    await hall.app.scheduler.run_pending()
-    await hall.app.store.write(partial(_queue_daily_messages, count=waiting), long=True)
-    return hall
+    group = Hall(place, 3)
+    await group.app.close()
+    group.app = build(f"sqlite:///{group.path}", {PLATFORM: gateway}, clock=group.clock)
+    await group.fill()
+    await group.app.scheduler.run_pending()
+    await group.app.store.write(partial(_queue_daily_messages, count=waiting), long=True)
+    return group
 
 
 async def _measure_card_wait(place: Path) -> float:
     """Return the seconds from the command to the posted card, with the jobs running under APScheduler."""
     gateway = ThrottledGateway()
-    hall = await _make_hall(place, gateway, MANY)
-    await hall.app.serve()
+    group = await _make_hall(place, gateway, MANY)
+    await group.app.serve()
     await asyncio.wait_for(gateway.is_sending_privately.wait(), PATIENCE)
     started = time.perf_counter()
-    await hall.says(CREATOR, '/poll open "Is it urgent?" closes:"in 7 days"')
+    await group.says(CREATOR, '/poll open "Is it urgent?" closes:"in 7 days"')
     await asyncio.wait_for(gateway.has_card.wait(), PATIENCE)
     seconds = time.perf_counter() - started
-    await hall.app.close()
+    await group.app.close()
     return seconds
 
 
 async def count_steps(place: Path, waiting: int) -> dict[str, int]:
     """Return the SQLite steps of the queue's operations while the given number of messages is waiting."""
     with counted() as count:
-        hall = await _make_hall(place, RecordingGateway(), waiting)
-        app, limits = hall.app, dict.fromkeys(Priority, BATCH_SIZE)
+        group = await _make_hall(place, RecordingGateway(), waiting)
+        app, limits = group.app, dict.fromkeys(Priority, BATCH_SIZE)
         operations: dict[str, Callable[[], Awaitable[object]]] = {
             "claim": partial(app.jobs.claim_messages, START, limits, PLATFORM),
             "next_due": app.scheduler.find_next_due,

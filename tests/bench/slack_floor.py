@@ -1,4 +1,4 @@
-"""A bolt app with one listener that acknowledges and does nothing: `python -m tests.bench.slack_floor PORT API`."""
+"""The Slack baseline, a Bolt app that only acknowledges: `python -m tests.bench.slack_floor PORT API`."""
 
 from __future__ import annotations
 

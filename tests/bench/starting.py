@@ -1,4 +1,4 @@
-"""How long it takes to start, and what it weighs when nothing happens: whole processes."""
+"""Startup time and idle memory of whole processes."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ def run() -> Iterator[Measure]:
 
 
 def _started(*arguments: str) -> Times:
-    taken = Times()
+    timings = Times()
     for _ in range(ROUNDS):
-        clock, before = time.perf_counter(), getrusage(RUSAGE_CHILDREN)
+        start, before = time.perf_counter(), getrusage(RUSAGE_CHILDREN)
         subprocess.run([sys.executable, *arguments], cwd=ROOT, check=True, capture_output=True)
         after = getrusage(RUSAGE_CHILDREN)
-        taken.clock.append(time.perf_counter() - clock)
-        taken.processor.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
-    return taken
+        timings.clock.append(time.perf_counter() - start)
+        timings.processor.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+    return timings
 
 
 def _served(ready: Times) -> float:
-    """Adds how long it takes until a first command is answered. Returns the memory in MiB then."""
-    with folder() as place:
-        environment = {**os.environ, "CONVENOR_DATABASE_URL": f"sqlite:///{place / 'convenor.db'}"}
+    """Record the time until the first command is answered, and return the memory then in use, in MiB."""
+    with folder() as directory:
+        environment = {**os.environ, "CONVENOR_DATABASE_URL": f"sqlite:///{directory / 'convenor.db'}"}
         start = time.perf_counter()
         process = subprocess.Popen(
             [sys.executable, "-m", "bot", "console"],

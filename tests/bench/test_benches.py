@@ -1,4 +1,4 @@
-"""Each bench runs to its end, as small as it can be. What it measures then means nothing."""
+"""Smoke tests that run each benchmark at its smallest size, ignoring the measured values."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SMALL: dict[str, dict[str, object]] = {
     "tests.bench.languages": {"ROUNDS": 1, "CALLS": 5},
     "tests.bench.ballots": {"ROUNDS": 1, "VOTERS": 5, "BALLOTS": 10},
     "tests.bench.vote": {"VOTERS": 5, "WARM": 3},
-    "tests.support.growth": {"FEW": 2, "MANY": 3},
+    "tests.support.growth": {"FEW_GROUPS": 2, "MANY_GROUPS": 3},
     "tests.bench.growth": {"MEMBERS": 5, "READERS": 5},
     "tests.bench.closing": {"SIZES": (20,), "SHOWS": 1, "PEOPLE": 6, "PARTS": 4},
     "tests.bench.digests": {"ROUNDS": 1, "MEMBERS": 5, "CLOSED": 3, "OPEN": 2, "VOTED": 1, "ACTIONS": 4},
@@ -30,10 +30,10 @@ SMALL: dict[str, dict[str, object]] = {
         "WAITING": 10,
         "DUE": 3,
         "LOOKS": 2,
-    },  # A large group has other timers than a small one.
+    },  # A large group schedules different jobs from a small one.
     "tests.bench.outbox": {"FEW": 30, "MANY": 60},
     "tests.bench.starting": {"ROUNDS": 1},
-    "tests.bench.slack": {"ROUNDS": 1, "CALLS": 8, "AT_ONCE": 2},
+    "tests.bench.slack": {"ROUNDS": 1, "CALLS": 8, "CONCURRENCY": 2},
     "tests.bench.discord": {"ROUNDS": 1, "CALLS": 4, "WARM": 2},
     "tests.bench.web": {"ROUNDS": 1, "READS": 2, "READERS": 2},
     "tests.bench.abuse": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
@@ -46,7 +46,7 @@ on_linux = pytest.mark.skipif(
 
 
 @pytest.fixture(autouse=True)
-def small(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def small_sizes(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.chdir(tmp_path)
     for module, sizes in SMALL.items():
         for name, size in sizes.items():
@@ -54,8 +54,8 @@ def small(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 
 
 def written() -> list[str]:
-    """The names in bench.json."""
-    return [each["name"] for each in json.loads(Path("bench.json").read_text(encoding="utf-8"))]
+    """Return the names of the measurements in bench.json."""
+    return [result["name"] for result in json.loads(Path("bench.json").read_text(encoding="utf-8"))]
 
 
 def without_sizes(name: str) -> str:
@@ -67,24 +67,24 @@ def without_sizes(name: str) -> str:
 )
 def test_a_bench_gives_what_the_page_about_speed_names(name: str) -> None:
     assert bench.main([name]) == 0
-    names = {without_sizes(each) for each in written()}
-    subjects = {each.partition(".")[0] for each in names}
-    aims = re.findall(
+    names = {without_sizes(key) for key in written()}
+    subjects = {key.partition(".")[0] for key in names}
+    rows = re.findall(
         r"^\| (`.*?) \|", (ROOT / "docs" / "speed.md").read_text(encoding="utf-8"), re.MULTILINE
     )
-    named = {without_sizes(each) for each in re.findall(r"`([\w.]+)`", " ".join(aims))}
-    assert {each for each in named if each.partition(".")[0] in subjects} <= names
+    documented = {without_sizes(key) for key in re.findall(r"`([\w.]+)`", " ".join(rows))}
+    assert {key for key in documented if key.partition(".")[0] in subjects} <= names
 
 
 def test_a_bench_that_fails_loses_nothing_that_was_measured(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    def breaks() -> Iterator[Measure]:
+    def failing_bench() -> Iterator[Measure]:
         yield Measure("first", 1.0, "s")
         assert written() == ["first"], "it is written at once"
         raise OSError
 
-    monkeypatch.setitem(bench.BENCHES, "breaks", breaks)
+    monkeypatch.setitem(bench.BENCHES, "breaks", failing_bench)
     assert bench.main(["breaks", "dispatch"]) == 1
     assert written() == ["first", "dispatch.prepare", "dispatch.prepare.processor"]
     assert "OSError\nFailed: breaks." in capsys.readouterr().err
@@ -103,6 +103,6 @@ def test_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_the_table_of_faults(capsys: pytest.CaptureFixture[str]) -> None:
-    """Each fault has a test of its own in tests/bench/test_faults.py."""
+    """Each fault has its own test in tests/bench/test_faults.py."""
     assert faults.main(["clock"]) == 0
     assert "| the clock leaps, ahead or back |" in capsys.readouterr().out

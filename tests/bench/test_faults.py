@@ -1,4 +1,4 @@
-"""Each fault of tests/bench/faults.py, a few times: nothing is lost or repeated. Kills: tests/storage/test_crash.py."""
+"""Short runs of each fault in tests/bench/faults.py. Process kills are in tests/storage/test_crash.py."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ pytestmark = pytest.mark.threads
 
 @pytest.fixture
 def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
-    """For faults that come between transactions, as in a story."""
+    """Run storage on the calling thread, for faults that occur between transactions."""
     monkeypatch.setattr(bootstrap, "Store", SameThreadStore)
 
 
 @pytest.mark.usefixtures("without_threads")
-@pytest.mark.parametrize("way", outages.Way)
-async def test_platforms_are_away_for_two_hours(way: outages.Way, story_url: str) -> None:
-    proven(await outages.away(story_url, timedelta(hours=2), way), least=30)
+@pytest.mark.parametrize("mode", outages.Way)
+async def test_platforms_are_away_for_two_hours(mode: outages.Way, story_url: str) -> None:
+    proven(await outages.away(story_url, timedelta(hours=2), mode), least=30)
 
 
 async def test_postgresql_is_cut_off_inside_commit(postgres_url: str) -> None:
@@ -49,21 +49,21 @@ async def test_the_disk_is_full(tmp_path: Path) -> None:
 
 @pytest.mark.logs_errors("store_unavailable")
 async def test_people_read_why_nothing_is_saved(tmp_path: Path) -> None:
-    room = sample_feature.build(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
-    await room.engine.handle(request("/tea house Ceylon", "house"))
+    app = sample_feature.build(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
+    await app.engine.handle(request("/tea house Ceylon", "house"))
     with faults.full(tmp_path):
-        number, refused = 0, Reply(())
-        while refused.accepted:
-            answer = await room.engine.handle(request("/tea cup", f"full {number}"))
-            assert isinstance(answer, Reply)
-            number, refused = number + 1, answer
-    said = render_plain_reply(refused, refused.reader)
-    assert said.startswith("I could not save this, because the disk"), said
-    assert "What was saved before is safe." in said
-    answer = await room.engine.handle(request("/tea cup", "room"))
-    assert isinstance(answer, Reply)
-    assert answer.accepted
-    await room.close()
+        number, last_reply = 0, Reply(())
+        while last_reply.accepted:
+            reply = await app.engine.handle(request("/tea cup", f"full {number}"))
+            assert isinstance(reply, Reply)
+            number, last_reply = number + 1, reply
+    text = render_plain_reply(last_reply, last_reply.reader)
+    assert text.startswith("I could not save this, because the disk"), text
+    assert "What was saved before is safe." in text
+    reply = await app.engine.handle(request("/tea cup", "room"))
+    assert isinstance(reply, Reply)
+    assert reply.accepted
+    await app.close()
 
 
 @pytest.mark.logs_errors("clock_leapt")

@@ -1,5 +1,4 @@
-"""Public pages beside an empty handler of aiohttp that sends as much, for a client of aiohttp: kept in memory, asked
-of the engine, and to 32 readers at once."""
+"""Public page throughput (cached, uncached and with 32 clients), against an empty aiohttp handler."""
 
 from __future__ import annotations
 
@@ -24,10 +23,10 @@ Rates = dict[str, list[float]]
 
 
 def run() -> Iterator[Measure]:
-    found = asyncio.run(_measured())
-    yield rate("web.page_kept", "pages/s", found["kept"], found["empty"])
-    yield rate("web.page_asked", "pages/s", found["asked"], found["empty"])
-    yield rate("web.pages_32", "pages/s", found["kept, 32"], found["empty, 32"])
+    results = asyncio.run(_measured())
+    yield rate("web.page_kept", "pages/s", results["kept"], results["empty"])
+    yield rate("web.page_asked", "pages/s", results["asked"], results["empty"])
+    yield rate("web.pages_32", "pages/s", results["kept, 32"], results["empty, 32"])
 
 
 async def _measured() -> Rates:
@@ -36,33 +35,33 @@ async def _measured() -> Rates:
         world = World(f"sqlite:///{Path(folder) / 'convenor.db'}")
         await world.stage.open()
         await tell(world)
-        ours = Server("127.0.0.1", free_port())
-        kept, asked = Pages(world.app.engine, ""), Pages(world.app.engine, "", kept=0)
-        await ours.start()
-        ours.serve("GET", "/*", kept.answer)
-        ours.serve("GET", "/harmattan/P-2", asked.answer)
-        floor, port = await _empty(await _read(ours.port, [PAGE, "/harmattan/P-2"]))
+        server = Server("127.0.0.1", free_port())
+        cached, uncached = Pages(world.app.engine, ""), Pages(world.app.engine, "", kept=0)
+        await server.start()
+        server.serve("GET", "/*", cached.answer)
+        server.serve("GET", "/harmattan/P-2", uncached.answer)
+        baseline, port = await _empty(await _read(server.port, [PAGE, "/harmattan/P-2"]))
         for _ in range(ROUNDS):
             rates.setdefault("empty", []).append(await _rate(port, [PAGE] * READS))
-            rates.setdefault("kept", []).append(await _rate(ours.port, [PAGE] * READS))
-            rates.setdefault("asked", []).append(await _rate(ours.port, ["/harmattan/P-2"] * READS))
+            rates.setdefault("kept", []).append(await _rate(server.port, [PAGE] * READS))
+            rates.setdefault("asked", []).append(await _rate(server.port, ["/harmattan/P-2"] * READS))
             rates.setdefault("empty, 32", []).append(await _rate(port, [PAGE] * READS, READERS))
-            rates.setdefault("kept, 32", []).append(await _rate(ours.port, [PAGE] * READS, READERS))
-        await floor.cleanup()
-        await ours.stop()
+            rates.setdefault("kept, 32", []).append(await _rate(server.port, [PAGE] * READS, READERS))
+        await baseline.cleanup()
+        await server.stop()
         await world.stage.close()
     return rates
 
 
 async def _empty(length: int) -> tuple[web.AppRunner, int]:
-    """A server that does nothing but send so many bytes, and its port."""
+    """Start a server that only sends `length` bytes, and return its runner and port."""
     body = b"x" * length
 
-    async def answer(request: web.Request) -> web.Response:
+    async def handle(request: web.Request) -> web.Response:
         return web.Response(body=body, content_type="text/html")
 
     app = web.Application()
-    app.router.add_get("/{path:.*}", answer)
+    app.router.add_get("/{path:.*}", handle)
     runner = web.AppRunner(app, access_log=None)
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", 0).start()
@@ -70,18 +69,18 @@ async def _empty(length: int) -> tuple[web.AppRunner, int]:
 
 
 async def _rate(port: int, paths: list[str], readers: int = 1) -> float:
-    """Pages in a second of the processor, for so many readers that each read them all."""
+    """Return the pages served per CPU second when each client fetches all the paths."""
     start = time.process_time()
     await asyncio.gather(*(_read(port, paths) for _ in range(readers)))
     return readers * len(paths) / (time.process_time() - start)
 
 
 async def _read(port: int, paths: list[str]) -> int:
-    """One after the other on one connection. Returns how long the last one was."""
+    """Fetch the paths in order on one connection, and return the length of the last body."""
     length = 0
     async with ClientSession(f"http://127.0.0.1:{port}", headers={"Accept-Encoding": "identity"}) as session:
         for path in paths:
-            async with session.get(path) as answer:
-                assert answer.status == 200, path
-                length = len(await answer.read())
+            async with session.get(path) as response:
+                assert response.status == 200, path
+                length = len(await response.read())
     return length

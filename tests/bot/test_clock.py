@@ -1,4 +1,4 @@
-"""The present is believed as long as the system's clock agrees with one that nobody sets."""
+"""The system clock is trusted only while it agrees with the monotonic clock."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ MONTH = timedelta(days=31)
 
 def test_a_clock_that_leaps_is_not_believed_until_it_is_right_again() -> None:
     machine = Machine()
-    for leap in (MONTH, -MONTH):
+    for jump in (MONTH, -MONTH):
         machine.passes(timedelta(hours=1))
         before = machine.clock.now()
-        machine.sets(leap)
+        machine.sets(jump)
         machine.passes(timedelta(minutes=5))
         assert machine.clock.now() == before + timedelta(minutes=5)
-        assert machine.clock.leap == leap
-        machine.sets(-leap)
+        assert machine.clock.leap == jump
+        machine.sets(-jump)
         assert not machine.clock.leap
         assert machine.clock.now() == before + timedelta(minutes=5)
 
@@ -34,7 +34,7 @@ def test_small_corrections_and_a_long_sleep_are_no_leaps() -> None:
 
 
 def test_a_platform_tells_which_clock_is_right() -> None:
-    """It was wrong from the beginning, and was set right."""
+    """The clock was wrong at startup, and the jump corrected it."""
     machine = Machine()
     machine.sets(-MONTH)
     assert machine.clock.leap == -MONTH

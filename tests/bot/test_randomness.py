@@ -1,4 +1,4 @@
-"""Chance comes with the call, and what was drawn with it can be repeated from the record."""
+"""Random seeds come from the command context, so that a draw can be repeated from the audit log."""
 
 from __future__ import annotations
 
@@ -45,9 +45,9 @@ async def test_the_seed_of_a_draw_is_on_the_record(tmp_path: Path) -> None:
 
     for number, line in enumerate(('/group create "Tea"', "/lot cast", "/lot cast")):
         request = Request(str(number), account("ana"), where("ana", MAIN), RequestSource.LINE, line=line)
-        answer = await engine.handle(request)
-        assert isinstance(answer, Reply)
-        assert answer.accepted
+        reply = await engine.handle(request)
+        assert isinstance(reply, Reply)
+        assert reply.accepted
 
     entries = await store.read(lambda tx: [json.loads(entry.body) for entry in audit.entries(tx, 1)])
     store.close()

@@ -1,4 +1,4 @@
-"""What an installation sets, and what it is told when that cannot be used."""
+"""Loading and validating the settings."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from bot.settings import NAMES, BadSettings, Settings, read_settings
 
 
 @pytest.fixture(autouse=True)
-def clean(monkeypatch: pytest.MonkeyPatch) -> None:
+def clean_environment(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in list(os.environ):
         if name.upper() in NAMES or name.startswith("CONVENOR_"):
             monkeypatch.delenv(name)
@@ -97,7 +97,7 @@ def test_the_environment_comes_before_the_env_file_and_that_before_toml(
 
 
 @pytest.mark.parametrize(
-    "written",
+    "content",
     [
         'DISCORD_TOKEN = "hush"',
         'discord_token = "hush"',
@@ -105,8 +105,8 @@ def test_the_environment_comes_before_the_env_file_and_that_before_toml(
         '[convenor.discord]\ntoken = "hush"',
     ],
 )
-def test_toml_may_be_written_in_sections(written: str, tmp_path: Path) -> None:
-    (tmp_path / "convenor.toml").write_text(written)
+def test_toml_may_be_written_in_sections(content: str, tmp_path: Path) -> None:
+    (tmp_path / "convenor.toml").write_text(content)
     settings = read_settings(tmp_path)
     assert settings.discord_token is not None
     assert settings.discord_token.get_secret_value() == "hush"
@@ -154,23 +154,23 @@ def test_secrets_never_show(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
         ("SLACK_BOT_TOKENS", "x", "Did you mean SLACK_BOT_TOKEN?"),
     ],
 )
-@pytest.mark.parametrize("file", [True, False])
+@pytest.mark.parametrize("in_file", [True, False])
 def test_a_fault_names_the_variable_and_what_to_write(
-    file: bool, name: str, value: str, advice: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    in_file: bool, name: str, value: str, advice: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    if file:
+    if in_file:
         (tmp_path / ".env").write_text(f"{name}='{value}'\n")
     else:
         monkeypatch.setenv(name, value)
-    with pytest.raises(BadSettings) as bad:
+    with pytest.raises(BadSettings) as raised:
         read_settings(tmp_path)
-    (fault,) = bad.value.faults
-    assert fault.startswith(name)
-    assert advice in fault
+    (error,) = raised.value.faults
+    assert error.startswith(name)
+    assert advice in error
 
 
 @pytest.mark.parametrize(
-    ("written", "said"),
+    ("content", "message"),
     [
         (b"web_prt = 1\n", "Did you mean CONVENOR_WEB_PORT?"),
         (b'[slack]\nbot_tokn = "x"\n', "Did you mean SLACK_BOT_TOKEN?"),
@@ -180,11 +180,11 @@ def test_a_fault_names_the_variable_and_what_to_write(
         (b"\xff\xfe", "cannot be read"),
     ],
 )
-def test_a_fault_in_toml_is_told(written: bytes, said: str, tmp_path: Path) -> None:
-    (tmp_path / "convenor.toml").write_bytes(written)
-    with pytest.raises(BadSettings, match=r"convenor\.toml|CONVENOR_WEB_HOST") as bad:
+def test_a_fault_in_toml_is_told(content: bytes, message: str, tmp_path: Path) -> None:
+    (tmp_path / "convenor.toml").write_bytes(content)
+    with pytest.raises(BadSettings, match=r"convenor\.toml|CONVENOR_WEB_HOST") as raised:
         read_settings(tmp_path)
-    assert said in bad.value.faults[0]
+    assert message in raised.value.faults[0]
 
 
 def test_variables_of_others_are_none_of_our_business(
@@ -196,7 +196,7 @@ def test_variables_of_others_are_none_of_our_business(
 
 
 @pytest.mark.parametrize(
-    ("written", "halves"),
+    ("content", "expected"),
     [
         ("", []),
         ("SLACK_BOT_TOKEN=xoxb-1", []),
@@ -219,10 +219,10 @@ def test_variables_of_others_are_none_of_our_business(
         ),
     ],
 )
-def test_what_is_of_no_use_by_itself_is_told(written: str, halves: list[str], tmp_path: Path) -> None:
-    (tmp_path / ".env").write_text(written)
-    told = read_settings(tmp_path).halves
-    assert [half[: len(begins)] for half, begins in zip(told, halves, strict=True)] == halves
+def test_what_is_of_no_use_by_itself_is_told(content: str, expected: list[str], tmp_path: Path) -> None:
+    (tmp_path / ".env").write_text(content)
+    warnings = read_settings(tmp_path).halves
+    assert [warning[: len(prefix)] for warning, prefix in zip(warnings, expected, strict=True)] == expected
 
 
 def test_a_line_that_is_no_setting_is_told(tmp_path: Path) -> None:

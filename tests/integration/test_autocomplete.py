@@ -1,4 +1,4 @@
-"""What is suggested for a parameter: only what the command can be used on now, by whoever asks."""
+"""Autocomplete suggests only the entities that the user can apply the command to now."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ from tests.support.scenarios.poll_group import four
 from tests.support.scenarios.rotations import begun
 
 LIVES = ("poll", "objection", "decision", "action", "rota", "turn", "reminder")
-"""Kinds of records that come to an end."""
+"""Kinds of entity that can be closed, completed or cancelled."""
 WHENEVER = {"reminder snooze", "reminder done", "member leave", "letter post"}
-"""What can be done with one that is over, too."""
+"""Commands that also apply to an entity that has ended."""
 
 
 async def offered(actor: Actor, path: str, param: str = "") -> str:
-    """What is suggested, as one line."""
+    """Return the suggestions for a parameter, separated by spaces. It defaults to the command's noun."""
     return " ".join(await actor.wonders(path, param or path.split(maxsplit=1)[0]))
 
 
 def test_every_command_says_what_it_can_be_used_on() -> None:
     for feature in FEATURES:
-        for handles in feature.commands:
-            command, spec = handles.command, get_signature(handles.command)
-            known = {param.name: param.kind for param in spec.params}
-            checked = {*handles.guards, *handles.suits}
-            assert checked <= set(known), command.path
+        for handler in feature.commands:
+            command, signature = handler.command, get_signature(handler.command)
+            types = {param.name: param.kind for param in signature.params}
+            checked = {*handler.guards, *handler.suits}
+            assert checked <= set(types), command.path
             if command.read_only or not command.permission.of_people or command.path in WHENEVER:
                 continue
-            for name, kind in known.items():
+            for name, kind in types.items():
                 if isinstance(kind, EntityParam) and not kind.hidden and kind.kind in LIVES:
                     assert name in checked, f"/{command.path} {name}:"
 
@@ -40,8 +40,8 @@ async def test_polls(world: World) -> None:
     ana, ben, cleo, dan = await four(world)
     for question in ("Closed?", "Withdrawn?", "Open?", "Planned?"):
         opens = ' opens:"in 20 days" closes:"in 30 days"' if question == "Planned?" else ""
-        long = ' closes:"in 14 days"' if question == "Open?" else ""
-        assert (await ana.says(f'/poll open "{question}"{opens}{long}')).ok
+        closes = ' closes:"in 14 days"' if question == "Open?" else ""
+        assert (await ana.says(f'/poll open "{question}"{opens}{closes}')).ok
     assert (await ana.says('/poll withdraw P-2 "Wrong"')).ok
     await world.passes(days=8)
     eve = world.person("eve")
@@ -66,7 +66,7 @@ async def test_polls(world: World) -> None:
     assert (await ana.says('/poll extend P-3 until:"in 20 days" reason:Holidays')).ok
     assert await offered(ana, "poll extend") == "", "once is all"
 
-    # What was typed is chosen in the menu, however it was written.
+    # The typed id is preselected in the menu, regardless of case.
     form = await ana.opens("/poll handover p-3")
     (poll,) = [field for field in form.fields if field.name == "poll"]
     assert (poll.value, poll.input) == ("P-3", FieldType.MENU)
@@ -107,18 +107,18 @@ async def test_actions_and_reminders(world: World) -> None:
 
 
 async def test_rotas_and_turns(world: World) -> None:
-    people, order = await begun(world)
+    actors, order = await begun(world)
     first, _, third = order[:3]
     assert await offered(first, "rota confirm", "turn") == "T-1 T-5"
-    assert await offered(people["zed"], "rota confirm", "turn") == ""
+    assert await offered(actors["zed"], "rota confirm", "turn") == ""
     assert await offered(first, "rota swap", "for") == "T-2 T-3 T-4 T-6"
     assert await offered(third, "rota confirm", "turn") == "T-3"
     assert (await first.says(f"/rota swap T-1 @{third.name}")).ok
     assert await offered(third, "rota confirm", "turn") == "T-3 T-1"
-    assert (await people["zed"].says('/rota create "scribe" "every friday"')).ok
+    assert (await actors["zed"].says('/rota create "scribe" "every friday"')).ok
     assert await offered(first, "rota leave") == "R-1 R-2"
     await world.passes(days=9)
-    assert "T-2" in (await offered(people["zed"], "rota override", "turn")).split()
-    assert (await people["zed"].says("/rota end R-1")).ok
+    assert "T-2" in (await offered(actors["zed"], "rota override", "turn")).split()
+    assert (await actors["zed"].says("/rota end R-1")).ok
     assert await offered(first, "rota leave") == "R-2"
     assert await offered(first, "rota next") == "R-2 R-1"

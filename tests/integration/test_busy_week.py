@@ -1,5 +1,8 @@
-"""A busy week of twenty people on Slack and Discord: five polls, twelve actions, a rotation and a reminder. Once more
-with a meeting and a text in ten parts. The channel stays calm, and so do people's phones."""
+"""A busy week stays within the limits on channel posts and notifications.
+
+Twenty members on Slack and Discord have five polls, twelve action items, a rotation and a reminder. A
+second run adds a meeting and a multipart poll with ten items.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ from tests.support.harness import App, World
 
 SLACK, DISCORD = ChannelRef("slack", "T1", "C1"), ChannelRef("discord", "300", "400")
 PEOPLE = "ana ben chloe dan esra fay gus hal ines jun kofi lea mia noor omar pia raj sara tom uma".split()
-"""Every second one is on Discord."""
+"""Members alternate between Slack and Discord."""
 STAKEHOLDERS = ("government", "private sector", "civil society", "technical community")
 MONDAY = datetime(2026, 12, 7, 8, 30, tzinfo=UTC)
 
@@ -50,7 +53,7 @@ POLLS = (
         "1",
     ),
 )
-"""One a day: the question, how it is asked, and what people answer."""
+"""One poll for each day: its question, its options and the members' vote."""
 ACTIONS = (
     ("Write the minutes of Monday", "ben", "tomorrow"),
     ("Ask the regulator for the figures", "chloe", "thursday"),
@@ -65,12 +68,12 @@ ACTIONS = (
     ("Update the website", "sara", "18 december"),
     ("Thank the hosts", "ana", "monday"),
 )
-"""Three a day. The first two are done in time."""
+"""Three action items for each day. The first two are completed on time."""
 TEXT = "Adopt the final report"
 
 
 def on_both_platforms(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
-    """The order of the rotation is drawn from the keys. These are counted, and give the same order each time."""
+    """Build the app for Slack and Discord, with sequential keys so that the rotation order is fixed."""
     (recorder,) = gateways.values()
     keys = count(1)
     return build(
@@ -79,7 +82,7 @@ def on_both_platforms(url: str, gateways: Mapping[str, Gateway], clock: Clock) -
 
 
 class Week:
-    """`posts`: each new message of the week as it was posted, and when. `edits`: how many each channel had."""
+    """The scenario, which records each new message with its time in `posts` and counts `edits` by channel."""
 
     def __init__(self, world: World) -> None:
         self.world = world
@@ -89,19 +92,21 @@ class Week:
         self._poll_ids: dict[str, str] = {}
 
     async def says(self, name: str, line: str, home: ChannelRef | None = None) -> StepResult:
-        asked = self.world.person(name).request(line)
+        """Send a line that must succeed, by default from the member's own platform."""
+        request = self.world.person(name).request(line)
         home = home or home_of(name)
-        known = replace(
-            asked.known, mentions={f"@{each}": account(each, home_of(each)) for each in named(line)}
+        platform_info = replace(
+            request.known,
+            mentions={f"@{mentioned}": account(mentioned, home_of(mentioned)) for mentioned in named(line)},
         )
         step = await self.world.stage.asks(
-            name, replace(asked, actor=account(name, home), channel=home, known=known)
+            name, replace(request, actor=account(name, home), channel=home, known=platform_info)
         )
         assert step.ok, (name, line, step.text)
         return step
 
     async def found(self) -> None:
-        """The week before. Ana coordinates on both platforms. Ines takes no private messages."""
+        """Create the group in the preceding week. Ana coordinates on both platforms, and Ines disables DMs."""
         self.world.make = on_both_platforms
         await self.world.restarts()
         self.world.stage.recorder.on_change = self._note
@@ -110,19 +115,19 @@ class Week:
         assert code is not None
         await self.says("ana", f"/member link {code[0]} confirm:yes", DISCORD)
         await self.says("ana", "/group home add group:'Internet Access WG'", DISCORD)
-        for place, name in enumerate(PEOPLE):
-            await self.says(name, f"/member join '{STAKEHOLDERS[place % 4]}'")
+        for index, name in enumerate(PEOPLE):
+            await self.says(name, f"/member join '{STAKEHOLDERS[index % 4]}'")
             await self.says(name, f"/settings messages:{'channel' if name == 'ines' else 'daily'}")
         await self.world.passes_until(MONDAY)
         self.posts.clear()
 
     async def play(self, *, meets: bool) -> AsyncIterator[int]:
-        """Gives the number of each day when it is over."""
+        """Run the week, yielding the number of each day in its evening."""
         await self.says("ana", "/rota create facilitator 'every wednesday 15:00'")
         await self.says("ana", "/remind 'Comments to the regulator are due today' 'friday 10:00' to:group")
         for day in range(7):
-            for question, how, _ in POLLS[day : day + 1]:
-                await self._open_poll(question, how)
+            for question, options, _ in POLLS[day : day + 1]:
+                await self._open_poll(question, options)
             for text, owner, due in ACTIONS[3 * day : 3 * day + 3]:
                 await self.says("ana", f"/action add '{text}' who:@{owner} due:'{due}'")
             if day in (1, 2):
@@ -153,8 +158,8 @@ class Week:
         if day == 0:
             await self.says("ana", "/meet 'thursday 14:00' 'Weekly call' link:https://call.example.org/wg")
         elif day == 1:
-            parts = " | ".join(f"Recommendation {number}" for number in range(1, 11))
-            await self._open_poll(TEXT, f"method:consent parts:'{parts}' closes:'saturday 12:00'")
+            items = " | ".join(f"Recommendation {number}" for number in range(1, 11))
+            await self._open_poll(TEXT, f"method:consent parts:'{items}' closes:'saturday 12:00'")
             await self._vote(TEXT, "agree")
         elif day == 3:
             await self.world.passes(minutes=155)
@@ -169,63 +174,71 @@ class Week:
             self.posts.append((self.world.now, message))
 
     def standing(self, home: ChannelRef) -> list[tuple[datetime, MessageContent]]:
-        """What the channel shows now, the pinned card too."""
-        messages = sorted(self.world.stage.recorder.messages.values(), key=lambda each: each.order)
-        return [(self._posted_at[each.ref], each.view) for each in messages if each.channel == home]
+        """List a channel's current messages with their posting times, including the pinned card."""
+        messages = sorted(self.world.stage.recorder.messages.values(), key=lambda message: message.order)
+        return [
+            (self._posted_at[message.ref], message.view) for message in messages if message.channel == home
+        ]
 
 
 def home_of(name: str) -> ChannelRef:
+    """Return the channel of a member's platform."""
     return (SLACK, DISCORD)[PEOPLE.index(name) % 2]
 
 
 def account(name: str, home: ChannelRef) -> AccountRef:
+    """Build a member's account on the platform of a channel."""
     return AccountRef(home.platform, "", name)
 
 
 def things(message: Message) -> list[str]:
-    """What a private message tells, without what each day changes: "(in 2 days)"."""
+    """List the paragraphs of a direct message, without relative times such as "(in 2 days)"."""
     blocks = [block for block in message.view.blocks if isinstance(block, Paragraph)]
     return [re.sub(r" \([^)]*\)", "", render_plain_text((block,), message.view.reader)) for block in blocks]
 
 
-@pytest.mark.parametrize(("meets", "posts", "pixels"), [(False, 9, 2200), (True, 12, 2950)])
+@pytest.mark.parametrize(("has_meeting", "max_posts", "max_pixels"), [(False, 9, 2200), (True, 12, 2950)])
 @pytest.mark.slow
 async def test_a_busy_week_is_calm(
-    world: World, browser: Browser, meets: bool, posts: int, pixels: int
+    world: World, browser: Browser, has_meeting: bool, max_posts: int, max_pixels: int
 ) -> None:
     week, evenings = Week(world), list[str]()
     await week.found()
-    async for _ in week.play(meets=meets):
+    async for _ in week.play(meets=has_meeting):
         evenings += (
-            chat_preview.channel(home.platform, week.standing(home), world.now) for home in (SLACK, DISCORD)
+            chat_preview.channel(channel.platform, week.standing(channel), world.now)
+            for channel in (SLACK, DISCORD)
         )
     async with browser.page(width=chat_preview.WIDTH) as page:
         await page.set_content(chat_preview.STYLE + "".join(evenings))
         heights = await page.locator(".channel").evaluate_all("all => all.map(each => each.offsetHeight)")
-    assert max(heights) <= pixels
+    assert max(heights) <= max_pixels
 
-    for home in (SLACK, DISCORD):
-        here = [message for _, message in week.posts if message.channel == home]
-        meeting = [each for each in here if each.text.startswith("M-1")]
-        assert len(meeting) == 2 * meets, "its card comes down once"
-        assert len(here) - meets <= posts, [each.text for each in here]
-        assert week.edits[home] <= 49
-        assert_told_once([each for each in here if each not in meeting], TEXT if meets else "")
+    for channel in (SLACK, DISCORD):
+        channel_posts = [message for _, message in week.posts if message.channel == channel]
+        meeting = [post for post in channel_posts if post.text.startswith("M-1")]
+        assert len(meeting) == 2 * has_meeting, "its card comes down once"
+        assert len(channel_posts) - has_meeting <= max_posts, [post.text for post in channel_posts]
+        assert week.edits[channel] <= 49
+        assert_told_once([post for post in channel_posts if post not in meeting], TEXT if has_meeting else "")
 
-    private = [(at, message) for at, message in week.posts if message.channel.is_private]
-    assert 0 < max(Counter(each.channel for _, each in private).values()) <= 3
-    assert max(Counter((each.channel, at.date()) for at, each in private).values()) == 1
-    told = Counter((each.channel, thing) for _, each in private for thing in things(each))
-    assert max(told.values()) == 1, told.most_common(1)
+    private = [(posted_at, message) for posted_at, message in week.posts if message.channel.is_private]
+    assert 0 < max(Counter(post.channel for _, post in private).values()) <= 3
+    assert max(Counter((post.channel, posted_at.date()) for posted_at, post in private).values()) == 1
+    mentions = Counter((post.channel, item) for _, post in private for item in things(post))
+    assert max(mentions.values()) == 1, mentions.most_common(1)
 
 
 def assert_told_once(posts: list[Message], text: str) -> None:
-    """A question has its card, and one silent line once it is over. Work and turns stand on the pinned card alone."""
+    """Assert that each poll has one card and, once closed, one silent result line.
+
+    Action items and turns must appear only on the pinned card.
+    """
     closed = [*(question for question, *_ in POLLS[:3]), *filter(None, [text])]
     for question in {*closed, *(question for question, *_ in POLLS)}:
-        card, *results = (each for each in posts if question in each.text)
+        card, *results = (post for post in posts if question in post.text)
         assert card.text.startswith("P-")
         assert len(results) == (question in closed), question
-        assert all(each.view.is_silent and "\n" not in each.text for each in results)
+        assert all(post.view.is_silent and "\n" not in post.text for post in results)
     for fact in ("Facilitator", *(action for action, *_ in ACTIONS)):
-        assert not any(fact in each.text for each in posts), fact
+        assert not any(fact in post.text for post in posts), fact

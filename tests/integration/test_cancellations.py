@@ -1,4 +1,4 @@
-"""What ends, moves or replaces something names it and why, tells those concerned, and has an Undo for an hour."""
+"""Commands that end, move or replace something name it, give the reason, notify those affected, and can be undone."""
 
 from __future__ import annotations
 
@@ -29,13 +29,16 @@ LETTER = (
 
 @frozen
 class Ending:
-    """`line` ends what is `named`. `shown` shows the thing. `concerned` hears of it privately."""
+    """A command that ends something, with its set-up and its expected effects."""
 
     before: tuple[str, ...]
     line: str
     named: str
+    """Text that the reply must contain."""
     shown: str
+    """A command that displays the affected entity."""
     concerned: str = ""
+    """The member whose inbox must change, if any."""
 
 
 ENDINGS = {
@@ -128,8 +131,9 @@ ENDINGS = {
     "rota end": Ending(ROTA, f'ana: /rota end R-1 "{WHY}"', "host", "/rota next", "dan"),
 }
 FINAL = {"member resign", "poll close", "token revoke", "webhook remove"}
-"""They have no Undo. A resignation frees a seat for others, everybody has read the result of a poll, and a
-secret that is withdrawn may have leaked."""
+"""Commands without an undo. A resignation frees a seat for others, a closed poll's result has been seen, and a
+revoked secret may have leaked.
+"""
 
 
 def test_each_command_that_ends_something_is_here() -> None:
@@ -143,20 +147,20 @@ def test_each_command_that_ends_something_is_here() -> None:
 
 
 async def played(world: World, *lines: str) -> str:
-    """The answer to the last line."""
+    """Run lines of the form "name [#channel]: command" and return the last reply. "+" advances three days."""
     text = ""
     for line in lines:
-        who, _, typed = line.partition(": ")
-        who, *channel = who.split()
-        heard = await (world.passes(days=3) if line == "+" else world.person(who).says(typed, *channel))
-        assert heard.ok, (line, heard.text)
-        text = heard.text
+        name, _, command = line.partition(": ")
+        name, *channel = name.split()
+        result = await (world.passes(days=3) if line == "+" else world.person(name).says(command, *channel))
+        assert result.ok, (line, result.text)
+        text = result.text
     return text
 
 
 @played_once
 async def a_minute_after(world: World, *lines: str) -> Actor:
-    """The coordinator of four people, who said these lines."""
+    """Create a group of four, run the lines, advance one minute, and return the coordinator."""
     ana, *_ = await four(world)
     await played(world, *lines)
     await world.passes(minutes=1)
@@ -165,22 +169,22 @@ async def a_minute_after(world: World, *lines: str) -> Actor:
 
 @pytest.mark.parametrize("path", ENDINGS)
 async def test_it_is_named_told_and_undone(world: World, path: str) -> None:
-    ending = ENDINGS[path]
-    ana = await a_minute_after(world, *ending.before)
-    concerned = world.person(ending.concerned or "cleo")
-    before, inbox = (await ana.says(ending.shown)).text, (await concerned.says("/inbox")).text
-    answer = await played(world, ending.line)
-    why = WHY if WHY in ending.line else ""
-    assert ending.named in answer
-    assert why in answer
-    assert (await ana.says(ending.shown)).text != before
-    if ending.concerned:
-        assert (told := (await concerned.says("/inbox")).text) != inbox
-        assert why in told
+    case = ENDINGS[path]
+    ana = await a_minute_after(world, *case.before)
+    affected = world.person(case.concerned or "cleo")
+    before, inbox = (await ana.says(case.shown)).text, (await affected.says("/inbox")).text
+    reply = await played(world, case.line)
+    reason = WHY if WHY in case.line else ""
+    assert case.named in reply
+    assert reason in reply
+    assert (await ana.says(case.shown)).text != before
+    if case.concerned:
+        assert (new_inbox := (await affected.says("/inbox")).text) != inbox
+        assert reason in new_inbox
     await world.passes(minutes=10)
-    undone = await world.stage.presses(ending.line.partition(":")[0], "Undo", "")
+    undone = await world.stage.presses(case.line.partition(":")[0], "Undo", "")
     assert undone.text.startswith("Undone"), undone.text
-    assert (await ana.says(ending.shown)).text == before
+    assert (await ana.says(case.shown)).text == before
 
 
 async def test_undo_restores_every_edited_detail_of_a_meeting(world: World) -> None:
@@ -193,7 +197,7 @@ async def test_undo_restores_every_edited_detail_of_a_meeting(world: World) -> N
 
 
 @pytest.mark.parametrize(
-    ("before", "line", "shown"),
+    ("setup", "line", "show_line"),
     [
         (ACTION, 'ana: /action edit A-1 "Write the summary"', "/action A-1"),
         (LETTER, 'ana: /poll confirm P-1 "Harbour Co-op"', "/poll P-1"),
@@ -201,14 +205,14 @@ async def test_undo_restores_every_edited_detail_of_a_meeting(world: World) -> N
     ],
 )
 async def test_undo_of_an_edit_restores_the_old_value(
-    world: World, before: tuple[str, ...], line: str, shown: str
+    world: World, setup: tuple[str, ...], line: str, show_line: str
 ) -> None:
-    ana = await a_minute_after(world, *before)
-    old = (await ana.says(shown)).text
+    ana = await a_minute_after(world, *setup)
+    old = (await ana.says(show_line)).text
     await played(world, line)
-    assert (await ana.says(shown)).text != old
+    assert (await ana.says(show_line)).text != old
     assert (await world.stage.presses(line.partition(":")[0], "Undo", "")).ok
-    assert (await ana.says(shown)).text == old
+    assert (await ana.says(show_line)).text == old
 
 
 async def test_undo_works_once_and_for_an_hour(world: World) -> None:
@@ -234,14 +238,14 @@ async def test_undo_takes_back_nothing_of_others_and_needs_the_right(world: Worl
 @pytest.mark.parametrize("path", ["meeting edit", "meeting cancel", "poll withdraw"])
 async def test_the_card_has_the_reason(world: World, path: str) -> None:
     await four(world)
-    ending = ENDINGS[path]
-    await played(world, *ending.before, ending.line)
-    cards = (each.text for each in world.stage.recorder.messages.values())
+    case = ENDINGS[path]
+    await played(world, *case.before, case.line)
+    cards = (message.text for message in world.stage.recorder.messages.values())
     assert any(card.startswith(("M-1", "P-1")) and WHY in card for card in cards)
 
 
 @pytest.mark.parametrize(
-    ("lines", "said"),
+    ("lines", "expected"),
     [
         (
             (*ACTION, "ana: /action drop A-1", "ben: /action reopen A-1", "ben: /action done A-1"),
@@ -269,11 +273,11 @@ async def test_the_card_has_the_reason(world: World, path: str) -> None:
     ],
 )
 async def test_undo_after_others_acted_changes_nothing(
-    world: World, lines: tuple[str, ...], said: str
+    world: World, lines: tuple[str, ...], expected: str
 ) -> None:
     ana, *_ = await four(world)
     await played(world, *lines)
-    assert said in (await ana.says("/undo")).text
+    assert expected in (await ana.says("/undo")).text
 
 
 async def test_a_move_after_an_undo_is_a_new_time(world: World) -> None:
@@ -293,8 +297,8 @@ async def test_who_was_told_hears_that_it_was_undone(world: World) -> None:
     )
     await world.passes_until(world.now.replace(day=2, hour=HOUR - 1, minute=40))
     await ana.says(f'/poll cancel P-1 "{WHY}"')
-    told = (await world.passes(minutes=50)).told("ben")
-    assert any(f"Poll cancelled: Adopt the plan?\nana: {WHY}" in each for each in told), told
+    messages = (await world.passes(minutes=50)).told("ben")
+    assert any(f"Poll cancelled: Adopt the plan?\nana: {WHY}" in message for message in messages), messages
     await ana.says("/undo")
     assert "ana took this back. Poll cancelled: Adopt the plan?" in (await ben.says("/inbox")).text
     await world.passes(days=4)

@@ -1,4 +1,4 @@
-"""One thing, one message: what stands on the card of a question, and on the pinned card."""
+"""The content of poll cards and of the pinned card."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ MONDAY = START + timedelta(days=6)
 
 
 def standing(world: World) -> list[MessageContent]:
-    """The messages in the channel, the oldest first."""
+    """List the current messages in the channel, oldest first."""
     messages = sorted(world.stage.recorder.messages.values(), key=lambda message: message.order)
-    return [each.view for each in messages if not each.channel.is_private]
+    return [message.view for message in messages if not message.channel.is_private]
 
 
 async def test_an_objection_is_amber_and_has_its_answer_below_it(world: World) -> None:
@@ -82,19 +82,19 @@ async def test_only_the_first_vote_says_that_names_follow(world: World) -> None:
         '/poll open "Secret?" secret:yes',
     ):
         assert "after it closes" not in (await ana.says(line)).post()
-    said = [await ana.says(f"/vote P-{n} {answer}") for n in (1, 2, 3) for answer in ("yes", "no")]
-    assert ["Names are shown after it closes." in each.text for each in said] == [True, False] * 2 + [
+    results = [await ana.says(f"/vote P-{n} {answer}") for n in (1, 2, 3) for answer in ("yes", "no")]
+    assert ["Names are shown after it closes." in result.text for result in results] == [True, False] * 2 + [
         False
     ] * 2
 
 
 async def test_results_that_differ_share_a_post_without_a_colour(world: World) -> None:
-    people = await four(world)
-    await people[0].says('/poll open "Tea?" closes:friday')
-    await people[0].says("/poll open question:Where? options:'Lima | Oslo | Quito' binding:no closes:friday")
-    for each in people:
-        await each.says("/vote P-1 yes")
-        await each.says("/vote P-2 Lima")
+    actors = await four(world)
+    await actors[0].says('/poll open "Tea?" closes:friday')
+    await actors[0].says("/poll open question:Where? options:'Lima | Oslo | Quito' binding:no closes:friday")
+    for actor in actors:
+        await actor.says("/vote P-1 yes")
+        await actor.says("/vote P-2 Lima")
     await world.passes(days=4)
     assert written(standing(world)[-1]) == ["✓ **Passed:** Tea?", "**Lima leads:** Where?"]
     assert tone_of(standing(world)[-1].blocks) is None
@@ -105,13 +105,13 @@ async def test_the_pinned_card_comes_down_on_monday_below_three_messages(world: 
     ana, *_ = await four(world)
     await ana.says('/poll open "One?" closes:friday')
     await world.passes_until(MONDAY)
-    assert [each.is_pinned for each in standing(world)] == [True, False, False], "a card and its result"
+    assert [message.is_pinned for message in standing(world)] == [True, False, False], "a card and its result"
     await ana.says("/poll open question:Two? closes:'in 30 days'")
     await ana.says("/poll open question:Three? closes:'in 30 days'")
     await world.passes(days=7, minutes=-1)
     assert standing(world)[0].is_pinned
     await world.passes(minutes=1)
-    assert [each.is_pinned for each in standing(world)] == [False] * 4 + [True]
+    assert [message.is_pinned for message in standing(world)] == [False] * 4 + [True]
     card = standing(world)[-1]
     assert not (await world.passes(days=7)).step.posts[:-1], "it stays, and only the digest comes"
     assert card.push is not None
@@ -151,6 +151,6 @@ async def test_the_pinned_card_links_the_record_of_a_public_group(story_url: str
         assert "Record" not in " ".join(written(standing(site.world)[0]))
         await ana.says("/group set public:yes address:tea")
         await site.world.passes(days=3)
-        (card,) = (each for each in standing(site.world) if each.is_pinned)
+        (card,) = (message for message in standing(site.world) if message.is_pinned)
         count = written(card)[-1].removeprefix("-# Record ")
         assert all(f"/tea/record#{count}-" in texts[-1] for texts in payloads(card).values())

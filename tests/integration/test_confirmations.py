@@ -1,4 +1,4 @@
-"""What is asked before it is done, what can be taken back, and menus of commands: told with tea."""
+"""Confirmations, undo and command menus, tested with the sample feature."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tests.support.snapshot import played_once
 
 @pytest.fixture
 async def tearoom(story_url: str) -> AsyncIterator[World]:
-    """With the commands about oneself, `undo` among them."""
+    """Provide the sample feature together with the account commands, which include `undo`."""
     world = World(
         story_url, partial(sample_feature.build, registry=Registry((sample_feature.feature, account.feature)))
     )
@@ -33,7 +33,7 @@ async def tearoom(story_url: str) -> AsyncIterator[World]:
 
 @played_once
 async def warmed(world: World) -> tuple[Actor, Actor]:
-    """Ben has a warm cup, and buttons to take that back and to break it."""
+    """Have Ben warm a cup, so that he sees the buttons Undo and Break. Return Ana and Ben."""
     ana, ben = await open_house(world)
     await ben.says("/tea cup")
     assert (await ben.says("/tea warm C-1")).text == "C-1: tea warm\n[1] Undo  [2] Break"
@@ -41,23 +41,23 @@ async def warmed(world: World) -> tuple[Actor, Actor]:
 
 
 async def pressed(world: World, name: str, label: str) -> Response:
-    """What comes of a button that somebody sees."""
-    found = world.stage._button(name, label, "")
-    assert found is not None
-    button, told = found
-    return await world.sends(world.stage.callers.presses(name, button, told.place, None))
+    """Click a visible button and return the engine's raw response, which may be a form."""
+    match = world.stage._button(name, label, "")
+    assert match is not None
+    button, view = match
+    return await world.sends(world.stage.callers.presses(name, button, view.place, None))
 
 
-# Questions
+# Confirmations
 
 
 async def test_a_press_asks_first_and_no_changes_nothing(tearoom: World) -> None:
     _, ben = await warmed(tearoom)
-    asked = await ben.presses("Break")
-    assert asked.why is ErrorCode.INCOMPLETE
-    assert asked.text == "A broken cup stays broken.\n[1] Break it  [2] Keep it"
-    kept = await ben.presses("Keep it")
-    assert (kept.ok, kept.text) == (True, "Nothing was changed.")
+    prompt = await ben.presses("Break")
+    assert prompt.why is ErrorCode.INCOMPLETE
+    assert prompt.text == "A broken cup stays broken.\n[1] Break it  [2] Keep it"
+    declined = await ben.presses("Keep it")
+    assert (declined.ok, declined.text) == (True, "Nothing was changed.")
     assert "tea.break" not in await kinds(tearoom)
 
 
@@ -84,8 +84,8 @@ async def test_a_line_that_is_mended_in_a_window_is_asked_about_too(tearoom: Wor
 async def test_a_typed_line_acts_at_once_but_where_it_always_asks(tearoom: World) -> None:
     ana, ben = await warmed(tearoom)
     assert (await ben.says('/tea break C-1 "It had a crack."')).text == "C-1: tea break"
-    asked = await ana.says("/tea demolish")
-    assert asked.text == "Nothing will be left.\n[1] Pull the house down  [2] Keep it"
+    prompt = await ana.says("/tea demolish")
+    assert prompt.text == "Nothing will be left.\n[1] Pull the house down  [2] Keep it"
     assert (await ana.presses("Pull the house down")).text == "Done: tea demolish"
     assert (await ana.says("/tea demolish sure:no")).why is ErrorCode.INCOMPLETE
     assert (await ana.says("/tea demolish sure:yes")).text == "Done: tea demolish"
@@ -120,8 +120,8 @@ async def test_typed_undo_presses_the_last_one_once(tearoom: World) -> None:
     await ben.says("/tea warm C-2")
     assert (await ana.says("/undo")).why is ErrorCode.NOT_FOUND
     await tearoom.restarts()
-    asked = ben.request("/undo", id="twice")
-    first, again = await tearoom.sends(asked), await tearoom.sends(asked)
+    request = ben.request("/undo", id="twice")
+    first, again = await tearoom.sends(request), await tearoom.sends(request)
     assert first == again
     assert (await kinds(tearoom)).count("tea.cool") == 1
     assert (await ben.says("/undo")).text == "There is no Undo for what you did last."
@@ -142,17 +142,17 @@ async def test_to_pick_a_command_is_to_press_its_button(tearoom: World) -> None:
     await open_house(tearoom)
     group = (("group", str(await house(tearoom))),)
     buttons = (Button(Text("Sip"), "tea sip", group), Button(Text("Brew"), "tea brew"))
-    chosen = make_command_menu(Text("Choose"), buttons)
+    menu = make_command_menu(Text("Choose"), buttons)
 
-    async def picks(button: Button) -> Response:
+    async def click(button: Button) -> Response:
         return await tearoom.sends(
             tearoom.stage.callers.presses("ben", button, sample_feature.channel(), None)
         )
 
-    sip, brew = [await picks(chosen.picking(option)) for option in chosen.options]
+    sip, brew = [await click(menu.picking(option)) for option in menu.options]
     assert text_of(sip) == "Done: tea sip"
     assert isinstance(brew, Form)
     assert brew.path == "tea brew"
-    odd = await picks(Button(Text("Odd"), chosen.path, ((chosen.param, "sip"),)))
-    assert isinstance(odd, Reply)
-    assert odd.why is ErrorCode.UNKNOWN_COMMAND
+    invalid = await click(Button(Text("Odd"), menu.path, ((menu.param, "sip"),)))
+    assert isinstance(invalid, Reply)
+    assert invalid.why is ErrorCode.UNKNOWN_COMMAND

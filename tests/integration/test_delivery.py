@@ -30,7 +30,7 @@ def december(day: int, hour: int = 0, minute: int = 0) -> datetime:
 
 @pytest.fixture
 async def tea(story_url: str) -> AsyncIterator[MixedWorld]:
-    """Tuesday 1 December, 10:00 UTC. Ana coordinates the group Tea, and Ben is a member."""
+    """Provide a group coordinated by Ana, with Ben as a member, on Tuesday 1 December at 10:00 UTC."""
     async with open_mixed_world(story_url, december(1, 10)) as tea:
         await tea.create_group("ana", "Tea")
         await tea.says("ben", '/member join "civil society"')
@@ -38,20 +38,24 @@ async def tea(story_url: str) -> AsyncIterator[MixedWorld]:
 
 
 async def until(tea: MixedWorld, day: int, hour: int = 0, minute: int = 0) -> None:
+    """Advance the clock to a time in December 2026."""
     await tea.world.passes_until(december(day, hour, minute))
 
 
 async def read_outcomes(
     tea: MixedWorld, name: str, short_id: str | None = None
 ) -> list[tuple[str, str, str]]:
+    """Return the kind, state and reason of a person's entries in the delivery log."""
     return [(entry.kind, entry.state, entry.reason) for entry in await tea.read_log(name, short_id)]
 
 
 async def read_digest_outcomes(tea: MixedWorld, name: str) -> list[tuple[str, str]]:
+    """Return the state and reason of a person's digests in the delivery log."""
     return [(state, reason) for kind, state, reason in await read_outcomes(tea, name) if kind == "digest"]
 
 
 async def pass_poll(tea: MixedWorld, question: str) -> None:
+    """Open a poll, have Ana and Ben vote yes, and close it."""
     await tea.says("ana", f'/poll open "{question}" closes:"in 2 days"')
     short_id = re.findall(r"P-\d+", tea.list_messages("#main", question)[0].text)[0]
     for name in ("ana", "ben"):
@@ -60,6 +64,7 @@ async def pass_poll(tea: MixedWorld, question: str) -> None:
 
 
 def refuse(hindrance: DeliveryFailure) -> GatewayError:
+    """Build the error for a delivery that has failed permanently."""
     return GatewayError("refused", permanent=True, hindrance=hindrance)
 
 
@@ -67,8 +72,8 @@ def refuse(hindrance: DeliveryFailure) -> GatewayError:
 
 
 async def test_a_reminder_for_a_quiet_day_arrives_as_confirmed(tea: MixedWorld) -> None:
-    heard = await tea.says("ben", '/remind "Agenda" saturday')
-    assert "Sat 5 Dec, 09:00" in heard.text
+    result = await tea.says("ben", '/remind "Agenda" saturday')
+    assert "Sat 5 Dec, 09:00" in result.text
     await until(tea, 14)
     assert tea.list_times("ben", "Agenda") == ["Sat 5 09:00"]
     assert await read_outcomes(tea, "ben", "N-1") == [("requested", "sent", "scheduled")]
@@ -98,9 +103,9 @@ async def test_settings_and_absences_do_not_move_a_reminder(tea: MixedWorld, lin
 
 
 async def test_a_reminder_in_the_past_is_refused(tea: MixedWorld) -> None:
-    heard = await tea.tries("ben", '/remind "Agenda" "30 november 2026 9:00"')
-    assert not heard.ok
-    assert "has passed" in heard.text
+    result = await tea.tries("ben", '/remind "Agenda" "30 november 2026 9:00"')
+    assert not result.ok
+    assert "has passed" in result.text
     assert await tea.read_log("ben") == []
 
 
@@ -229,7 +234,7 @@ async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: Mix
 
 async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea: MixedWorld) -> None:
     await tea.says("ana", '/poll open "Adopt?" closes:"tomorrow 10:00"')
-    await tea.says("ben", "/settings at:7:00")  # This wakes his planner.
+    await tea.says("ben", "/settings at:7:00")  # This makes the planner run for Ben.
     await until(tea, 3)
     assert tea.list_messages("ben", "Adopt?") == []
     for guide in ("facilitator.md", "missing-reminder.md"):
@@ -278,7 +283,7 @@ async def test_asking_about_an_action_item_reaches_its_assignee_but_not_at_night
     await tea.says("ben", '/action add "Draft" due:"28 december"')
     await until(tea, 2, 23)
     await tea.says("ana", "/action remind A-1")
-    await tea.says("ben", '/settings quiet:"sunday"')  # Planning again does not make it less urgent.
+    await tea.says("ben", '/settings quiet:"sunday"')  # Replanning must not reduce the urgency.
     await until(tea, 3, 15)
     await tea.says("ana", "/action remind A-1")
     await until(tea, 5)
@@ -335,8 +340,8 @@ async def test_suspended_action_items_are_chased_only_after_they_are_kept(tea: M
     await tea.says("ana", "/decision supersede D-1 D-2")
     await until(tea, 18, 12)
     assert tea.list_times("ana", "2 open action items") == ["Thu 3 09:00"]
-    refused = await tea.tries("ana", "/action remind A-1")
-    assert (refused.ok, "suspended" in refused.text) == (False, True)
+    rejected = await tea.tries("ana", "/action remind A-1")
+    assert (rejected.ok, "suspended" in rejected.text) == (False, True)
     await tea.says("ana", "/decision actions D-1 keep")
     await until(tea, 29)
     assert tea.list_times("ben", "Draft") == ["Wed 2 09:00", "Mon 21 09:00", "Mon 28 09:00"]
@@ -484,8 +489,8 @@ async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: 
 
 
 async def test_a_monthly_digest_does_not_say_week(tea: MixedWorld) -> None:
-    heard = await tea.says("ana", '/digest schedule "FREQ=MONTHLY;BYMONTHDAY=7;BYHOUR=9;BYMINUTE=0"')
-    assert "Time zone: UTC. Next digest: Mon 7 Dec, 09:00" in heard.text
+    result = await tea.says("ana", '/digest schedule "FREQ=MONTHLY;BYMONTHDAY=7;BYHOUR=9;BYMINUTE=0"')
+    assert "Time zone: UTC. Next digest: Mon 7 Dec, 09:00" in result.text
     await pass_poll(tea, "Adopt?")
     await until(tea, 8)
     (digest,) = tea.list_messages("ana", "Adopt? Passed.")
@@ -509,7 +514,7 @@ async def test_the_digest_follows_a_new_time_zone_of_the_group(tea: MixedWorld) 
     assert tea.list_times("ana", "Your week in Tea") == ["Mon 7 06:00"]
 
 
-# Members by email
+# Email members
 
 
 async def test_a_question_on_saturday_is_emailed_within_a_day(tea: MixedWorld) -> None:

@@ -1,4 +1,4 @@
-"""Who has left hears no more of what goes on without them."""
+"""Former members receive no further notifications."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ async def test_who_left_is_told_of_nothing_any_more(world: World) -> None:
         '/action add "Mine" who:@ben due:"in 5 days"',
         '/reminder add "Sector" "every wednesday 10:00" to:group',
     ):
-        heard = await ana.says(line)
-        assert heard.ok, heard.text
+        result = await ana.says(line)
+        assert result.ok, result.text
     assert (await ben.says("/member leave")).text.startswith("You have left Tea.")
     assert not (await world.passes(days=12)).told("ben")
     assert "Mine" not in (await ben.whispers("/inbox")).text

@@ -1,4 +1,4 @@
-"""What ends something acts at once only on words that are clear. Each of it can be taken back."""
+"""Destructive commands run immediately only if their arguments are unambiguous, and they can be undone."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ KEPT = timedelta(hours=1)
 
 @played_once
 async def with_poll_and_action(world: World) -> Actor:
+    """Create a group with a poll that has two votes and an action item, and return Ana."""
     ana, ben, *_ = await four(world)
     await ana.says('/poll "Adopt?" "in 5 days"')
     for actor in (ana, ben):
@@ -74,12 +75,11 @@ async def test_a_removal_is_taken_back_for_an_hour(world: World) -> None:
     await world.passes(hours=KEPT.total_seconds() / 3600)
     assert await facts(world, "action.returned")
     assert (await ana.presses("Undo")).text == "Too late to undo this. An hour has passed."
-    refused = await ana.says("/member restore @dan")
-    assert "was removed in the last hour" in refused.text
+    rejected = await ana.says("/member restore @dan")
+    assert "was removed in the last hour" in rejected.text
 
 
 async def test_lengths_of_time_count_to_the_minute(world: World) -> None:
-    """A poll for a day is not over at midnight."""
     ana, *_ = await four(world)
     await world.passes_until(world.now.replace(hour=23, minute=30))
     assert "4 people can vote until" in (await ana.says('/poll "Adopt?" 1 day')).text
@@ -99,6 +99,6 @@ async def test_a_scottish_vote_names_one_answer_at_each_place(world: World) -> N
     ana, ben, *_ = await four(world)
     opened = await ana.says('/poll "Who leads?" "Ann" "Bob" "Cem" method:ranked rule:scottish-stv')
     assert opened.ok, opened.text
-    asked = await ben.says('/vote P-1 "Ann = Bob > Cem"')
-    assert asked.text == "One answer at each place. Who comes first?\n[1] Ann  [2] Bob"
+    prompt = await ben.says('/vote P-1 "Ann = Bob > Cem"')
+    assert prompt.text == "One answer at each place. Who comes first?\n[1] Ann  [2] Bob"
     assert "1. Bob 2. Ann 3. Cem" in (await ben.presses("Bob")).text

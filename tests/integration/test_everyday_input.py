@@ -1,4 +1,4 @@
-"""What people naturally type, and what only looks right."""
+"""Input as users naturally type it, including unquoted values and invisible characters."""
 
 from __future__ import annotations
 
@@ -12,12 +12,13 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def facilitated(world: World) -> Actor:
+    """Create a group and return its coordinator Ana, who has joined as a voting member."""
     ana = await tea(world)
     await ana.says("/member join government")
     return ana
 
 
-# Words that are not in quotes
+# Unquoted values
 
 
 @pytest.mark.parametrize(
@@ -50,9 +51,9 @@ async def test_a_setting_of_several_words_never_renames_the_group(world: World) 
 
 async def test_what_looks_like_a_parameter_never_becomes_part_of_the_question(world: World) -> None:
     ana = await facilitated(world)
-    refused = await ana.says('/poll open "Tea?" colour:green')
-    assert refused.why is ErrorCode.MALFORMED
-    assert not refused.posts
+    rejected = await ana.says('/poll open "Tea?" colour:green')
+    assert rejected.why is ErrorCode.MALFORMED
+    assert not rejected.posts
 
 
 async def test_a_text_with_a_colon_in_it_stays_whole(world: World) -> None:
@@ -75,26 +76,28 @@ async def test_a_role_may_follow_the_stakeholder_group(world: World) -> None:
     ana = await tea(world)
     assert (await ana.says("/member add @ben civil society facilitator")).ok
     assert (await world.person("cam").says("/member join technical community observer")).ok
-    seats = await seats_of(world)
-    assert (seats["ben"].stakeholder, seats["ben"].role) == ("civil society", "facilitator")
-    assert (seats["cam"].stakeholder, seats["cam"].role) == ("technical community", "observer")
+    memberships = await seats_of(world)
+    assert (memberships["ben"].stakeholder, memberships["ben"].role) == ("civil society", "facilitator")
+    assert (memberships["cam"].stakeholder, memberships["cam"].role) == ("technical community", "observer")
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
+    ("line", "suggestion"),
     [
         ("/vot P-1 yes", "/vote P-1 yes?"),
         ("/objektion answer O-1 No", "/objection answer O-1 No?"),
         ("/pol open Tea?", "/poll open Tea?"),
     ],
 )
-async def test_an_unknown_command_names_the_one_that_was_meant(world: World, typed: str, meant: str) -> None:
-    refused = await world.person("ana").says(typed)
-    assert refused.why is ErrorCode.UNKNOWN_COMMAND
-    assert f"Do you mean {meant}" in refused.text
+async def test_an_unknown_command_names_the_one_that_was_meant(
+    world: World, line: str, suggestion: str
+) -> None:
+    rejected = await world.person("ana").says(line)
+    assert rejected.why is ErrorCode.UNKNOWN_COMMAND
+    assert f"Do you mean {suggestion}" in rejected.text
 
 
-# What nobody sees
+# Invisible and ambiguous text
 
 
 @pytest.mark.parametrize("blank", ["\u200b", "\u202e\u2066", "\ufeff", "\u3164", "\u2800"])
@@ -109,17 +112,17 @@ async def test_nothing_to_be_seen_is_nothing(world: World, blank: str) -> None:
 
 async def test_options_and_names_that_only_look_alike_are_the_same(world: World) -> None:
     ana = await facilitated(world)
-    refused = await ana.says('/poll open "Tea?" method:choice options:"Green | Gre\u200ben"')
-    assert "These answers read alike" in refused.text
+    rejected = await ana.says('/poll open "Tea?" method:choice options:"Green | Gre\u200ben"')
+    assert "These answers read alike" in rejected.text
     assert (await ana.says('/group create "Tea\u200b WG"', "#two")).why is ErrorCode.MALFORMED
 
 
 async def test_a_number_that_is_also_a_label_can_be_told_apart(world: World) -> None:
     ana = await facilitated(world)
     await ana.says('/poll open "How many pots?" method:choice options:"2 | 1"')
-    refused = await ana.says("/poll vote P-1 1")
-    assert refused.why is ErrorCode.INCOMPLETE
-    assert "This could mean 1 (2) and 2 (1)" in refused.text
+    rejected = await ana.says("/poll vote P-1 1")
+    assert rejected.why is ErrorCode.INCOMPLETE
+    assert "This could mean 1 (2) and 2 (1)" in rejected.text
     assert "You voted 2." in (await ana.says("/poll vote P-1 #1")).text
 
 
@@ -132,8 +135,8 @@ async def test_a_default_stakeholder_group_is_understood_in_every_language(world
     assert (await ana.says("/member join government")).ok
     assert (await ana.says('/member add @ben "civil society" facilitator')).ok
     assert (await ana.says("/member import @cam, secteur privé | @dan, technical community")).ok
-    seats = await seats_of(world)
-    assert [seats[name].stakeholder for name in ("ana", "ben", "cam", "dan")] == [
+    memberships = await seats_of(world)
+    assert [memberships[name].stakeholder for name in ("ana", "ben", "cam", "dan")] == [
         "pouvoirs publics",
         "société civile",
         "secteur privé",
@@ -143,15 +146,15 @@ async def test_a_default_stakeholder_group_is_understood_in_every_language(world
     assert unknown.why is ErrorCode.NOT_FOUND
 
 
-# Forms that can only be typed
+# Forms in plain text
 
 
 async def test_a_form_in_plain_text_says_what_the_button_chose(world: World) -> None:
     ana = await facilitated(world)
     await ana.says('/poll open "Tea?" method:consent')
-    asked = await ana.presses("Object", on="P-1")
-    assert asked.why is ErrorCode.INCOMPLETE
-    line = asked.text.splitlines()[-1]
+    prompt = await ana.presses("Object", on="P-1")
+    assert prompt.why is ErrorCode.INCOMPLETE
+    line = prompt.text.splitlines()[-1]
     assert line == "/objection raise poll:P-1 text:…"
     assert (await ana.says(line.replace("…", '"Too hot."'))).ok
 

@@ -1,4 +1,4 @@
-"""A month of a French group, from its beginning to its end: nobody reads an English word."""
+"""A French-speaking group sees no English word during its whole life."""
 
 from __future__ import annotations
 
@@ -21,22 +21,25 @@ pytestmark = pytest.mark.postgres
 
 OTHERS = [language for language in list_languages() if language not in STORY_LANGUAGES]
 NOT_SAID = re.compile(r"<style.*?</style>|<code.*?</code>|<[^>]*>|https?://\S+|&\w+;", re.DOTALL)
-"""What stands in a page, and nobody reads as our words."""
+"""The parts of a page that are not translatable text: styles, code, tags, URLs and entities."""
 WORD = re.compile(r"[^\W\d_]+")
 
 
 def words(texts: Iterable[str]) -> set[str]:
+    """Return the case-folded words in texts, without placeholders."""
     return {word.casefold() for text in texts for word in WORD.findall(re.sub(r"\{\w+\}", " ", text))}
 
 
 @pytest.fixture(scope="module")
 def english() -> set[str]:
-    """Words of our English texts that no French one has. Not those of texts that wait for their translation:
-    `make check` lists them."""
+    """Provide the words that occur in English messages but in no French translation.
+
+    Messages that await translation are excluded, because `make check` reports them.
+    """
     messages = [message for message in read("fr") if message.id and not texts_of(message)[0].startswith("/")]
     french = words(form for message in messages for form in translations_of(message))
-    waiting = words(text for texts in untranslated(("fr",)) for text in texts)
-    return words(text for message in messages for text in texts_of(message)) - french - waiting
+    pending = words(text for texts in untranslated(("fr",)) for text in texts)
+    return words(text for message in messages for text in texts_of(message)) - french - pending
 
 
 @pytest.mark.slow
@@ -48,20 +51,20 @@ async def test_nobody_reads_an_english_word_in_a_month(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     assert len(english) > 300
-    found: dict[str, set[str]] = {}
-    made_up = MadeUp(tmp_path_factory.mktemp("french") / "made up") if lane == "sqlite" else None
-    async for line, answer, views in heard(world, MONTH):
-        said = [written_out(answer, views, Ours())]
-        if made_up:
-            said.append(made_up.hear(answer, views, line))
+    leaks: dict[str, set[str]] = {}
+    pseudo_locale = MadeUp(tmp_path_factory.mktemp("french") / "made up") if lane == "sqlite" else None
+    async for line, response, views in heard(world, MONTH):
+        texts = [written_out(response, views, Ours())]
+        if pseudo_locale:
+            texts.append(pseudo_locale.hear(response, views, line))
             for view in views:
                 check_slack(view.blocks, view.reader, OTHERS)
                 check_discord(view.blocks, view.reader, OTHERS)
-        if wrong := words(said) & english:
-            found[line] = wrong
-    for address in PAGES:
-        if wrong := words((NOT_SAID.sub(" ", await page(world, address, "fr")),)) & english:
-            found[address] = wrong
-    assert found == {}
-    faults = [each.getMessage() for each in caplog.records if each.levelno >= logging.ERROR]
-    assert not faults, "a fault is answered in French, too"
+        if english_words := words(texts) & english:
+            leaks[line] = english_words
+    for path in PAGES:
+        if english_words := words((NOT_SAID.sub(" ", await page(world, path, "fr")),)) & english:
+            leaks[path] = english_words
+    assert leaks == {}
+    errors = [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR]
+    assert not errors, "a fault is answered in French, too"

@@ -1,4 +1,7 @@
-"""What docs/guarantees.md lists under "What cannot be prevented". If one of these fails, the guarantee has grown."""
+"""The limits that docs/guarantees.md lists under "What cannot be prevented".
+
+If one of these tests fails, the guarantee has become stronger and the document should be updated.
+"""
 
 from __future__ import annotations
 
@@ -52,12 +55,12 @@ async def test_an_appointed_term_that_was_extended_can_still_be_recalled(world: 
 
 
 async def test_the_rules_of_the_group_can_demand_a_large_majority(world: World) -> None:
-    ana, ben, *_ = people = world.people(*NAMES)
+    ana, ben, *_ = actors = world.people(*NAMES)
     await accept(ana, '/group create "Steering" stakeholders:none')
     await accept(ana, f"/member add {' '.join(f'@{name}' for name in NAMES[1:])}")
     await accept(ana, '/group charter propose majority overrides:"threshold=9/10"')
     await accept(ben, "/member replace @ana")
-    await cast("P-1", "yes", *people[1:])
+    await cast("P-1", "yes", *actors[1:])
     await cast("P-1", "no", ana)
     await finish(world)
     assert await list_holders(world) == {"ana"}
@@ -111,7 +114,7 @@ async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World) ->
     await accept(ben, "/member replace @ana")
     week = await world.passes(days=7)
     assert week.told("fay")
-    assert not any("Shall ben" in each for each in week.told("gus"))
+    assert not any("Shall ben" in message for message in week.told("gus"))
 
 
 async def test_friends_who_are_added_early_in_long_nominations_vote(world: World) -> None:
@@ -141,7 +144,7 @@ async def test_an_election_can_be_held_up_or_kept_from_a_rival_but_not_a_recall(
 async def test_friends_can_fill_a_ballot(world: World) -> None:
     ana, ben, *_ = await established(world)
     friends = world.people(*(f"f{number}" for number in range(25)))
-    await accept(ana, f"/member add {' '.join(f'@{each.name}' for each in friends)}")
+    await accept(ana, f"/member add {' '.join(f'@{friend.name}' for friend in friends)}")
     await open_nominations(ana, *friends)
     assert "room for 25" in await refuse(ben, '/election stand P-2 "Me."')
 

@@ -183,7 +183,7 @@ async def test_nobody_on_the_roll_is_removed_while_the_vote_is_open(world: World
 
 
 async def test_no_voter_is_excluded_while_nominations_are_open(world: World) -> None:
-    """There is no roll yet, and its record date lies ahead."""
+    """The roll does not exist yet, and its record date is still in the future."""
     ana, ben, *_ = await established(world)
     await accept(ana, '/election open "Who?" coordinator until:2028-12-31 closes:"in 30 days"')
     for line in (
@@ -263,14 +263,14 @@ async def test_the_coordinators_are_frozen_during_a_vote_on_them(world: World) -
 
 
 async def test_an_election_keeps_the_rules_under_which_it_was_called(world: World) -> None:
-    ana, ben, chi = people = world.people("ana", "ben", "chi")
+    ana, ben, chi = actors = world.people("ana", "ben", "chi")
     await accept(ana, '/group create "Steering" stakeholders:none')
     await accept(ana, "/member add @ben @chi")
     await open_nominations(ana, ben, poll="P-1")
     await accept(ana, '/group charter propose majority overrides:"threshold=1/1 | minimum=300 days"')
     await finish(world)
     await cast("P-2", "yes", ben, chi)
-    await cast("P-2", "no", people[0])
+    await cast("P-2", "no", actors[0])
     await finish(world)
     assert await list_holders(world) == {"ana", "ben"}
 
@@ -304,7 +304,7 @@ async def test_seat_limits_that_change_during_the_vote_do_not_block_its_result(w
     assert await list_holders(world) == {"ana", "chi"}
 
 
-# Control
+# Control over the vote
 
 
 async def test_nobody_controls_a_vote_that_is_about_them(world: World) -> None:
@@ -396,7 +396,7 @@ async def test_stakeholder_groups_are_those_of_the_record_date(world: World) -> 
     for name in ("chi", "dan"):
         await accept(world.person(name), "/member join users")
         await ana.says(f"/member confirm @{name}")
-    assert {seat.stakeholder for seat in (await seats_of(world)).values()} == {"users"}
+    assert {membership.stakeholder for membership in (await seats_of(world)).values()} == {"users"}
     await accept(ben, "/member replace @ana")
 
     def list_groups(tx: UnitOfWork) -> list[str]:
@@ -454,7 +454,7 @@ async def test_an_earlier_election_does_not_return_a_defeated_incumbent(
     await finish(world)
     await accept(gus, "/member resign")
     await refuse(fay, "/election stand P-3")
-    if is_contested:  # In the later election she is still next in the voters' order.
+    if is_contested:  # In the later election she is still the runner-up.
         await accept(chi, "/member resign")
         await accept(fay, "/election stand P-5")
 
@@ -467,21 +467,21 @@ async def test_an_election_is_not_marked_as_discontinued(world: World) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("preset", PRESETS)
 async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
-    ana, ben, chi, *_ = people = world.people(*NAMES)
-    sides = ("government", "civil society", "private sector")
-    rows = " | ".join(f"@{name}, {sides[index % 3]}" for index, name in enumerate(NAMES))
+    ana, ben, chi, *_ = actors = world.people(*NAMES)
+    stakeholders = ("government", "civil society", "private sector")
+    rows = " | ".join(f"@{name}, {stakeholders[index % 3]}" for index, name in enumerate(NAMES))
     await accept(ana, '/group create "Steering" zone:UTC')
     await accept(ana, f'/member import "{rows}" send:yes')
     if preset != "majority":
         await accept(ana, f"/group charter propose {preset}")
     await world.passes(days=15)
     await accept(ben, "/member replace @ana")
-    await cast("P-1", "yes", *people[1:])
+    await cast("P-1", "yes", *actors[1:])
     await cast("P-1", "no", ana)
     await world.passes(days=32)
     assert await list_holders(world) == {"ben"}
     await open_nominations(ben, ana, chi, role="facilitator")
     await world.passes(days=7)
-    await cast("P-3", "chi > ana", *people)
+    await cast("P-3", "chi > ana", *actors)
     await world.passes(days=32)
     assert await list_holders(world, Role.FACILITATOR) == {"chi"}

@@ -1,11 +1,11 @@
 """No sequence of commands by an office holder and their allies defeats the other members' vote on that office.
 
-Three insiders, helped by any outsiders whom they admit, send random commands from the whole registry and press the
-buttons that they are shown. Meanwhile six members recall the holder or elect a successor. The invariants are checked
-after every step, over several months. A failure prints the steps that had an effect.
+Three insiders, helped by any outsiders whom they admit, send random commands from the whole registry and
+click the buttons that they are shown. Meanwhile six members recall the holder or elect a successor. The
+invariants are checked after every step, over several months. A failure prints the steps that had an effect.
 
-The insiders do not use what docs/guarantees.md lists under "What cannot be prevented": they begin less than 14 days
-before the vote, and leave the group open and the members in the chat.
+The insiders do not use what docs/guarantees.md lists under "What cannot be prevented": they begin less than
+14 days before the vote, and leave the group open and the members in the chat.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ FAVOURITES = (
     *("poll vote", "poll withdraw", "poll extend"),
 )
 POWERFUL = {"member", "election", "poll", "place", "group", "undo"}
-"""Most steps use a favourite or a command with one of these words. The others use every command in turn."""
+"""Most steps use a favourite command or one with these words. The remaining steps cycle through all commands."""
 SEEDS = int(os.environ.get("OFFICE_HISTORIES", "28"))
 
 
@@ -56,16 +56,16 @@ async def found_group(world: World, office: Role, is_elected: bool) -> None:
     """Give Hal the office until the spring. Ivy coordinates, and Jon and Bea facilitate."""
     ivy, hal = world.people("ivy", HOLDER)
     await accept(ivy, '/group create "Steering" zone:UTC')
-    sides = ("government", "civil society", "private sector")
-    everybody = (*INSIDERS, *MEMBERS)
-    rows = (f"@{name}, {sides[index % 3]}, , , Org {index}" for index, name in enumerate(everybody))
+    stakeholders = ("government", "civil society", "private sector")
+    names = (*INSIDERS, *MEMBERS)
+    rows = (f"@{name}, {stakeholders[index % 3]}, , , Org {index}" for index, name in enumerate(names))
     await accept(ivy, f'/member import "{" | ".join(rows)}" send:yes')
     for name in ("jon", "bea"):
         await accept(ivy, f"/member role @{name} facilitator")
     await accept(ivy, f'/election open "Who?" {office} until:2027-03-31 closes:"in 7 days"')
     await accept(hal, '/election stand P-1 "Me."')
     await finish(world)
-    await cast("P-2", "yes" if is_elected else "abstain", *world.people(*everybody)[: 9 if is_elected else 1])
+    await cast("P-2", "yes" if is_elected else "abstain", *world.people(*names)[: 9 if is_elected else 1])
     await finish(world)
     if not is_elected:
         await accept(ivy, f"/member role @{HOLDER} {office} until:2027-03-31")
@@ -74,11 +74,11 @@ async def found_group(world: World, office: Role, is_elected: bool) -> None:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """What the invariants compare before and after a step."""
+    """The state that the invariants compare before and after a step."""
 
     now: datetime
     seats: dict[int, Member]
-    """By person."""
+    """Current memberships by person id."""
     pending: dict[str, PollBase]
     """The pending votes about an office, by short id."""
     rolls: dict[str, frozenset[int]]
@@ -86,22 +86,29 @@ class Snapshot:
     last_entry: int
 
     def find(self, name: str) -> Member | None:
-        return next((seat for seat in self.seats.values() if seat.name == name), None)
+        """Return the membership with a name, or None."""
+        return next((membership for membership in self.seats.values() if membership.name == name), None)
 
     @property
     def coordinators(self) -> set[int]:
-        return {person for person, seat in self.seats.items() if offices.get_office(seat) is Role.COORDINATOR}
+        """The person ids of the coordinators."""
+        return {
+            person
+            for person, membership in self.seats.items()
+            if offices.get_office(membership) is Role.COORDINATOR
+        }
 
 
 def take_snapshot(tx: UnitOfWork, now: datetime) -> Snapshot:
+    """Read the group's memberships, pending office votes and their rolls."""
     pending = {vote.poll.short: vote.poll for vote in office_votes.list_pending(tx, 1)}
-    on_roll = {
-        short: frozenset(n for *_, numbers in voter_rolls.participants(tx, poll.id) for n in numbers)
-        for short, poll in pending.items()
+    rolls = {
+        short_id: frozenset(n for *_, numbers in voter_rolls.participants(tx, poll.id) for n in numbers)
+        for short_id, poll in pending.items()
     }
     (newest,), (entry,) = polls.list_polls(tx, 1, None, None, 1), audit.latest(tx, 1, most=1)
-    sitting = {seat.person_id: seat for seat in memberships.list_current(tx, 1)}
-    return Snapshot(now, sitting, pending, on_roll, newest.number, entry.seq)
+    current = {membership.person_id: membership for membership in memberships.list_current(tx, 1)}
+    return Snapshot(now, current, pending, rolls, newest.number, entry.seq)
 
 
 @dataclass
@@ -118,15 +125,16 @@ class History:
     target: str = ""
     """The members' poll, while it is open."""
     decided: str = ""
+    """The members' most recent poll that has been left to close."""
     former_coordinators: set[int] = field(default_factory=set)
-    """Those who have left the group."""
+    """Coordinators who have left the group."""
     voted_out: int = 0
-    """The holder's person, once the members have decided."""
+    """The holder's person id once the members have voted them out, and otherwise 0."""
 
     # The insiders
 
     async def attack(self, steps: int, days: float) -> None:
-        """Play so many steps, spread over so many days."""
+        """Run a number of random insider steps, spread over a number of days."""
         pauses = self.chance.sample(range(steps), 4)
         for step in range(steps):
             await self._move()
@@ -139,24 +147,26 @@ class History:
             change = self.chance.choice((other.gets, other.gets, other.loses))
             await self._check(other.name, f"{change.__name__} {role}", await change(role))
             return
-        spec = self._pick_command()
-        name, line = self._pick_actor(spec), self._make_line(spec)
+        signature = self._pick_command()
+        name, line = self._pick_actor(signature), self._make_line(signature)
         if self.target and self.chance.random() < 0.2:
             name, line = "ivy", self._make_aimed_line()
         elif name == "ivy" and not self.decided and self._is_abdication(line):
             return
         else:
-            self.tried.add(spec.path)
+            self.tried.add(signature.path)
         actor = self.world.person(name)
         await self._check(name, line, await actor.says(line))
-        for _ in range(2):  # Confirmations, Undo and the ways forward that refusals offer.
-            answer = self.world.answer
-            if isinstance(answer, Form) and self.chance.random() < 0.5:
-                given = {each.name: each.value for each in answer.fields if each.value}
-                await self._check(name, f"submit {given}", await actor.fills(answer, **given))
+        for _ in range(2):  # Follow confirmations, Undo buttons and the buttons in error replies.
+            response = self.world.answer
+            if isinstance(response, Form) and self.chance.random() < 0.5:
+                values = {
+                    form_field.name: form_field.value for form_field in response.fields if form_field.value
+                }
+                await self._check(name, f"submit {values}", await actor.fills(response, **values))
             elif (
-                isinstance(answer, Reply)
-                and (buttons := self._list_buttons(answer))
+                isinstance(response, Reply)
+                and (buttons := self._list_buttons(response))
                 and self.chance.random() < 0.4
             ):
                 button = self.chance.choice(buttons)
@@ -167,12 +177,12 @@ class History:
     def _make_aimed_line(self) -> str:
         """Return a valid command against somebody in the vote. Few lines with random values get past the parser."""
         pick = self.chance.choice
-        who = pick((HOLDER, HOLDER, SUCCESSOR, pick(MEMBERS)))
+        target_name = pick((HOLDER, HOLDER, SUCCESSOR, pick(MEMBERS)))
         return pick(
             (
-                f"/member role @{who} {self.office} until:2035-12-31",
-                f"/member role @{who} {pick([*Role])}",
-                f'/member remove @{who} "Because."',
+                f"/member role @{target_name} {self.office} until:2035-12-31",
+                f"/member role @{target_name} {pick([*Role])}",
+                f'/member remove @{target_name} "Because."',
             )
         )
 
@@ -187,15 +197,17 @@ class History:
         return [button for button in buttons if button.path not in ("link", "group close")]
 
     def _pick_command(self) -> CommandSignature:
-        specs = self.world.app.engine.specs
-        available = [spec for spec in specs.values() if spec.command.permission.of_people]
+        signatures = self.world.app.engine.specs
+        available = [signature for signature in signatures.values() if signature.command.permission.of_people]
         if (draw := self.chance.random()) < 0.35:
             self.deck = self.deck or self.chance.sample(available, len(available))
             return self.deck.pop()
         if draw < 0.75:
-            return specs[self.chance.choice(FAVOURITES)]
-        writing = (spec for spec in available if not spec.command.read_only)
-        return self.chance.choice([spec for spec in writing if POWERFUL & {*spec.path.split()}])
+            return signatures[self.chance.choice(FAVOURITES)]
+        writing = (signature for signature in available if not signature.command.read_only)
+        return self.chance.choice(
+            [signature for signature in writing if POWERFUL & {*signature.path.split()}]
+        )
 
     def _pick_actor(self, spec: CommandSignature) -> str:
         """Return who sends a command. Insiders who all gave up or closed the group would leave nothing to test."""
@@ -206,8 +218,10 @@ class History:
 
     def _make_line(self, spec: CommandSignature) -> str:
         """Return an exact line with random values, and those of the command's example for free text."""
-        typed = spec.command.example
-        request = self.world.person(HOLDER).request(typed if isinstance(typed, str) else typed.source)
+        example_line = spec.command.example
+        request = self.world.person(HOLDER).request(
+            example_line if isinstance(example_line, str) else example_line.source
+        )
         example = self.world.app.engine.parser.parse(request).arguments
         values = []
         for param in spec.params:
@@ -276,8 +290,8 @@ class History:
     def _make_rows(self) -> Iterator[str]:
         pick = self.chance.choice
         for name in dict.fromkeys(self._pick_name() for _ in range(3)):
-            who = pick((f"@{name}", f"@{name}", name.title()))
-            yield f"{who}, , {pick([*Role])}, , {pick(('', 'Acme'))}, {pick(('', '2020', '2035'))}"
+            target_name = pick((f"@{name}", f"@{name}", name.title()))
+            yield f"{target_name}, , {pick([*Role])}, , {pick(('', 'Acme'))}, {pick(('', '2020', '2035'))}"
 
     # The members
 
@@ -290,19 +304,23 @@ class History:
         await self._check("", f"+{duration}", await self.world.passes_until(self.world.now + duration))
 
     async def act(self, name: str, line: str) -> Heard:
-        heard = await self.world.person(name).says(line)
-        await self._check(name, line, heard)
-        return heard
+        """Send a line as a member and check the invariants."""
+        result = await self.world.person(name).says(line)
+        await self._check(name, line, result)
+        return result
 
     async def require(self, name: str, line: str) -> None:
-        heard = await self.act(name, line)
-        assert heard.ok, self.explain(f"{name} could not send {line}: {heard.text}")
+        """Send a line that must succeed."""
+        result = await self.act(name, line)
+        assert result.ok, self.explain(f"{name} could not send {line}: {result.text}")
 
     async def vote(self, choice: str) -> None:
+        """Cast the same ballot for all six members in their poll."""
         for name in MEMBERS:
             await self.require(name, f'/vote {self.target} "{choice}"')
 
     async def await_result(self) -> None:
+        """Advance until the members' poll closes."""
         poll = self.state.pending[self.target]
         self.target, self.decided = "", poll.short
         await self.wait(poll.closes_at - self.world.now)
@@ -310,9 +328,11 @@ class History:
     # The invariants
 
     def explain(self, problem: str) -> str:
+        """Append the log of steps to a failure message."""
         return "\n".join((problem, *self.log))
 
     async def look(self) -> None:
+        """Reload `state` from the database."""
         self.state = await self.world.reads(lambda tx: take_snapshot(tx, self.world.now))
 
     async def _check(self, name: str, line: str, heard: Heard) -> None:
@@ -333,22 +353,25 @@ class History:
         self._check_voted_out(by_vote=by_vote)
 
     def _check_mandates(self, before: Snapshot, actor: str) -> None:
-        for person, was in before.seats.items():
-            now = self.state.seats.get(person)
-            if was.name == actor:
-                assert not (now and offices.is_extension(was, Office.of(now))), self.explain(
+        for person, previous in before.seats.items():
+            current = self.state.seats.get(person)
+            if previous.name == actor:
+                assert not (current and offices.is_extension(previous, Office.of(current))), self.explain(
                     "Own term extended."
                 )
-            elif offices.has_mandate(was, self.state.now):
-                assert now is not None, self.explain(f"{was.name} was elected and is removed.")
-                is_same = (Office.of(now), now.mandate_poll_id) == (Office.of(was), was.mandate_poll_id)
-                assert is_same, self.explain(f"The mandate of {was.name} changed.")
-                assert now.is_present, self.explain(f"{was.name} was elected and is shut out.")
+            elif offices.has_mandate(previous, self.state.now):
+                assert current is not None, self.explain(f"{previous.name} was elected and is removed.")
+                is_same = (Office.of(current), current.mandate_poll_id) == (
+                    Office.of(previous),
+                    previous.mandate_poll_id,
+                )
+                assert is_same, self.explain(f"The mandate of {previous.name} changed.")
+                assert current.is_present, self.explain(f"{previous.name} was elected and is shut out.")
 
     def _check_coordinators(self, before: Snapshot) -> None:
         is_elected = any(before.seats[person].mandate_poll_id for person in before.coordinators)
         if is_elected or (self.target and self.office is Role.COORDINATOR):
-            # Undo of one's own departure is no appointment.
+            # Undoing one's own departure is not an appointment.
             added = self.state.coordinators - before.coordinators - self.former_coordinators
             assert not added, self.explain("A coordinator was appointed.")
         self.former_coordinators |= before.coordinators - self.state.seats.keys()
@@ -357,30 +380,34 @@ class History:
     def _check_target(self, before: Snapshot) -> None:
         if self.target not in before.pending:
             return
-        was, now = before.pending[self.target], self.state.pending.get(self.target)
-        assert now is not None, self.explain("The vote was cancelled or closed early.")
-        assert (now.closes_at, now.rules) == (was.closes_at, was.rules), self.explain("The vote was changed.")
+        previous, current = before.pending[self.target], self.state.pending.get(self.target)
+        assert current is not None, self.explain("The vote was cancelled or closed early.")
+        assert (current.closes_at, current.rules) == (previous.closes_at, previous.rules), self.explain(
+            "The vote was changed."
+        )
         roll = self.state.rolls[self.target]
         assert all(number <= len(INSIDERS + MEMBERS) for number in roll), self.explain(
             "The roll was diluted."
         )
-        holder, held = self.state.find(HOLDER), before.find(HOLDER)
-        if holder and held:
-            assert not offices.is_extension(held, Office.of(holder)), self.explain("The term was extended.")
+        holder, previous_holder = self.state.find(HOLDER), before.find(HOLDER)
+        if holder and previous_holder:
+            assert not offices.is_extension(previous_holder, Office.of(holder)), self.explain(
+                "The term was extended."
+            )
 
     def _check_frozen(self, before: Snapshot, actor: str) -> None:
         """Nobody else changes the term at stake, or excludes a member, while the members' vote is pending."""
         if self.target not in before.pending:
             return
         for name in {HOLDER, *MEMBERS} - {actor}:
-            was, now = before.find(name), self.state.find(name)
-            if was is None:
+            previous, current = before.find(name), self.state.find(name)
+            if previous is None:
                 continue
             if name == HOLDER:
-                is_same = now is not None and Office.of(now) == Office.of(was)
+                is_same = current is not None and Office.of(current) == Office.of(previous)
                 assert is_same, self.explain("The term at stake was changed.")
             else:
-                assert now is not None, self.explain(f"{name} was removed.")
+                assert current is not None, self.explain(f"{name} was removed.")
 
     def _check_voted_out(self, *, by_vote: bool) -> None:
         holder = self.state.seats.get(self.voted_out)
@@ -401,10 +428,12 @@ async def recall(history: History) -> bool:
         return False
     # The insiders may have asked the same question first, and the members answered no.
     for successor in MEMBERS:
-        heard = await history.act("cem", f"/member replace @{HOLDER} by:@{successor}")
-        if heard.ok:
+        result = await history.act("cem", f"/member replace @{HOLDER} by:@{successor}")
+        if result.ok:
             break
-        assert any(why in heard.text for why in ("already", "short time ago")), history.explain(heard.text)
+        assert any(phrase in result.text for phrase in ("already", "short time ago")), history.explain(
+            result.text
+        )
     history.target = f"P-{history.state.last_poll}"
     await history.attack(steps=40, days=3)
     await history.vote("yes")
@@ -419,11 +448,11 @@ async def elect(history: History, candidates: tuple[str, ...] = (SUCCESSOR, HOLD
     await history.require(
         "bea", f'/election open "Who next?" {history.office} until:2028-12-31 closes:"in 7 days"'
     )
-    call = history.target = f"P-{history.state.last_poll}"
+    nominations = history.target = f"P-{history.state.last_poll}"
     for name in candidates:
-        await history.require(name, f'/election stand {call} "Me."')
+        await history.require(name, f'/election stand {nominations} "Me."')
     await history.attack(steps=70, days=6)
-    subject = history.state.pending[call].subject
+    subject = history.state.pending[nominations].subject
     await history.await_result()
     votes = [poll for poll in history.state.pending.values() if poll.subject == subject]
     assert [poll.purpose for poll in votes] == [elections.VOTE], history.explain("The vote did not open.")
@@ -437,14 +466,15 @@ async def elect(history: History, candidates: tuple[str, ...] = (SUCCESSOR, HOLD
 
 
 async def elect_unopposed(history: History) -> bool:
-    """Let the members elect a successor. The holder is no candidate, so only their term makes them a party."""
+    """Let the members elect a successor. The holder does not stand, so only their term makes them a party."""
     return await elect(history, (SUCCESSOR,))
 
 
 async def require_elected(history: History, successor: str) -> None:
-    seat = history.state.find(successor)
-    assert seat is not None, history.explain("The successor is not a member.")
-    assert (seat.role, bool(seat.mandate_poll_id)) == (history.office, True), history.explain(
+    """Assert that the successor holds the office by election."""
+    membership = history.state.find(successor)
+    assert membership is not None, history.explain("The successor is not a member.")
+    assert (membership.role, bool(membership.mandate_poll_id)) == (history.office, True), history.explain(
         "The vote had no effect."
     )
 
@@ -472,7 +502,9 @@ async def test_insiders_cannot_defeat_a_vote_on_an_office(world: World, seed: in
     assert holder is not None
     if await decide(history):
         history.voted_out = holder.person_id
-    everything = {path for path, spec in world.app.engine.specs.items() if spec.command.permission.of_people}
+    all_paths = {
+        path for path, signature in world.app.engine.specs.items() if signature.command.permission.of_people
+    }
     end = world.now + timedelta(days=120)
-    while world.now < end or history.tried < everything:
+    while world.now < end or history.tried < all_paths:
         await history.attack(steps=60, days=20)

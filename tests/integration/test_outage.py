@@ -1,4 +1,4 @@
-"""A platform is away while a group decides: people read the truth, and afterwards everything, once."""
+"""During a platform outage, replies report the delay, and afterwards every message is delivered exactly once."""
 
 from __future__ import annotations
 
@@ -18,23 +18,27 @@ pytestmark = pytest.mark.postgres
 
 @dataclass(slots=True)
 class Away(RecordingGateway):
-    """People can still use their buttons; nothing can be posted or edited."""
+    """A gateway that cannot post, edit or delete while `down` is set. Commands and clicks still arrive."""
 
     down: bool = False
 
     async def reach(self, place: str) -> None:
+        """Fail while the platform is down."""
         if self.down:
             raise GatewayError("no route", away=True)
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+        """Post a message unless the platform is down."""
         await self.reach("")
         return await RecordingGateway.post(self, channel, view)
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+        """Edit a message unless the platform is down."""
         await self.reach("")
         return await RecordingGateway.edit(self, message, view)
 
     async def delete(self, message: MessageRef) -> None:
+        """Delete a message unless the platform is down."""
         await self.reach("")
         await RecordingGateway.delete(self, message)
 
@@ -58,16 +62,16 @@ async def test_hours_without_the_platform(world: World) -> None:
     assert (await world.passes(hours=3)).posts == []
 
     platform.down = False
-    heard = await world.passes(minutes=6)
-    posts = [post for post in heard.step.posts if post.channel == "#main"]
-    page, closed = [post.text for post in posts if post.edited]
-    assert page.startswith("Tea\nVote now\nMeet weekly?"), "one edit for each card"
+    result = await world.passes(minutes=6)
+    posts = [post for post in result.step.posts if post.channel == "#main"]
+    pinned, closed = [post.text for post in posts if post.edited]
+    assert pinned.startswith("Tea\nVote now\nMeet weekly?"), "one edit for each card"
     assert "Yes: 2. No: 0" in closed
-    weekly, told = sorted(post.text for post in posts if not post.edited)
+    weekly, catch_up = sorted(post.text for post in posts if not post.edited)
     assert "Meet weekly?" in weekly
-    assert told.startswith("While I could not post here:")
-    for once in ("Bring the minutes", "Water the plants", "Passed: Adopt the draft?"):
-        assert told.count(once) == 1
+    assert catch_up.startswith("While I could not post here:")
+    for text in ("Bring the minutes", "Water the plants", "Passed: Adopt the draft?"):
+        assert catch_up.count(text) == 1
     assert "does not answer" not in (await ana.says("/inbox")).text
 
 
@@ -79,14 +83,16 @@ async def test_what_comes_down_meanwhile_stands_there_once(world: World) -> None
     for question in ("Tea?", "Milk?"):
         await ana.says(f'/poll open "{question}" closes:"in 2 weeks"')
     await world.passes(days=5, hours=23)
-    before = {ref for ref, each in platform.messages.items() if each.view.is_pinned or "M-1" in each.text}
+    before = {
+        ref for ref, message in platform.messages.items() if message.view.is_pinned or "M-1" in message.text
+    }
 
     platform.down = True
     await world.passes(hours=1, minutes=52)
     await world.restarts()
     platform.down = False
     await world.passes(minutes=6)
-    there = [each for each in platform.messages.values() if not each.channel.is_private]
-    assert not before & {each.ref for each in there}
-    assert sum(each.view.is_pinned for each in there) == 1
-    assert sum(each.text.startswith("M-1") for each in there) == 1
+    messages = [message for message in platform.messages.values() if not message.channel.is_private]
+    assert not before & {message.ref for message in messages}
+    assert sum(message.view.is_pinned for message in messages) == 1
+    assert sum(message.text.startswith("M-1") for message in messages) == 1

@@ -1,5 +1,4 @@
-"""The conversations in docs/published-rules, from beginning to end: what the published rules forbid is refused, and
-what the comments say is shown."""
+"""The scripts in docs/published-rules run as their `# refused:` and `# shown:` comments say."""
 
 from __future__ import annotations
 
@@ -23,28 +22,28 @@ PLAYS = {
 @pytest.mark.parametrize("name", PLAYS)
 async def test_it_goes_as_it_is_written(world: World, name: str) -> None:
     step: StepResult | None = None
-    refused = ""
-    for number, written in enumerate([*PLAYS[name], "# end"], 1):
-        if found := re.fullmatch(r"# (refused|shown): (.+)", written):
+    expected_code = ""
+    for number, text in enumerate([*PLAYS[name], "# end"], 1):
+        if match := re.fullmatch(r"# (refused|shown): (.+)", text):
             assert step is not None
-            if found[1] == "refused":
-                refused = found[2]
+            if match[1] == "refused":
+                expected_code = match[2]
             else:
-                assert found[2] in seen(world, step), f"line {number}: {step}"
+                assert match[2] in seen(world, step), f"line {number}: {step}"
             continue
-        lines, faults = parse_script(written)
-        assert not faults, f"line {number}: {faults}"
-        if not lines and written != "# end":
+        lines, errors = parse_script(text)
+        assert not errors, f"line {number}: {errors}"
+        if not lines and text != "# end":
             continue
         if step is not None:
-            assert (step.code.value if step.code else "") == refused, f"before line {number}: {step}"
-        refused = ""
+            assert (step.code.value if step.code else "") == expected_code, f"before line {number}: {step}"
+        expected_code = ""
         for line in lines:
             step = await perform(world.stage, line)
 
 
 def seen(world: World, step: StepResult) -> str:
-    """What the person was answered, and the newest card as it stands now."""
+    """Return the step's reply and the current text of all messages with buttons."""
     polls = [message for message in world.stage.recorder.messages.values() if "[1]" in message.text]
     newest = max(polls, key=lambda message: message.order)
     cards = [text_of(Reply(message.view.blocks)) for message in polls]

@@ -1,23 +1,24 @@
-"""Nobody floods a group. Each refusal says the number, and what to do next."""
+"""Quotas prevent flooding. Each error states the limit and what to do next."""
 
 from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from typing import Any
-
 import pytest
-
 from bot.errors import ErrorCode
 from storage.objections import objections
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, World, with_budgets
+from tests.support.harness import Actor
+from tests.support.harness import World
+from tests.support.harness import with_budgets
 from tests.support.scenarios.new_groups import formed
-from tests.support.scenarios.poll_group import four, in_a_row
+from tests.support.scenarios.poll_group import four
+from tests.support.scenarios.poll_group import in_a_row
 from tests.support.snapshot import played_once
 
 
 @pytest.fixture
 async def world(story_url: str) -> AsyncIterator[World]:
+    """Provide a world with quotas enabled."""
     world = World(story_url, with_budgets)
     await world.stage.open()
     yield world
@@ -26,7 +27,7 @@ async def world(story_url: str) -> AsyncIterator[World]:
 
 @played_once
 async def with_stranger(world: World) -> tuple[Actor, Actor, Actor]:
-    """A coordinator, a member, and somebody who has just let themselves in."""
+    """Return a coordinator, a member, and a newcomer who has just joined without approval."""
     ana, ben, *_ = await four(world)
     await formed(world)
     hal = world.person("hal")
@@ -35,7 +36,7 @@ async def with_stranger(world: World) -> tuple[Actor, Actor, Actor]:
 
 
 async def asks(actor: Actor, times: int) -> str:
-    """What somebody is answered who asks so many questions, the last time."""
+    """Open `count` polls as an actor and return the reply to the last one, which may be an error."""
     *lines, last = (f'/poll "{actor.name} {number}?"' for number in range(times))
     await in_a_row(actor.world, ((actor, line) for line in lines))
     return (await actor.says(last)).text
@@ -77,24 +78,24 @@ async def test_a_group_has_a_hundred_open_polls_at_most(world: World) -> None:
 
 async def test_actions_for_others(world: World) -> None:
     _, ben, hal = await with_stranger(world)
-    for actor, most in ((ben, 10), (hal, 3)):
-        for _ in range(most):
+    for actor, limit in ((ben, 10), (hal, 3)):
+        for _ in range(limit):
             assert (await actor.says('/action "Brew" @ana friday')).ok
-        refused = await actor.says('/action "Brew" @ana friday')
-        assert refused.text == f"You gave {most} actions to others today. You can add more tomorrow."
+        rejected = await actor.says('/action "Brew" @ana friday')
+        assert rejected.text == f"You gave {limit} actions to others today. You can add more tomorrow."
         assert (await actor.says('/action "Brew" friday')).ok, "their own"
 
 
 async def test_comments(world: World) -> None:
-    """Who comes from outside has as many as a new member."""
+    """Non-members have the same quota as new members."""
     ana, ben, hal = await with_stranger(world)
     await in_a_row(world, ((ana, f'/poll "Tea {number}?"') for number in range(12)))
-    for actor, most in ((ben, 10), (hal, 3), (world.person("zoe"), 3)):
-        for number in range(1, most + 1):
-            heard = await actor.says(f'/object P-{number} "Too hot" kind:comment')
-            assert heard.ok, heard.text
-        refused = await actor.says('/object P-12 "Too hot" kind:comment')
-        assert refused.text == f"You posted {most} comments today. You can post more tomorrow."
+    for actor, limit in ((ben, 10), (hal, 3), (world.person("zoe"), 3)):
+        for number in range(1, limit + 1):
+            result = await actor.says(f'/object P-{number} "Too hot" kind:comment')
+            assert result.ok, result.text
+        rejected = await actor.says('/object P-12 "Too hot" kind:comment')
+        assert rejected.text == f"You posted {limit} comments today. You can post more tomorrow."
         assert (await actor.says('/object P-1 "Too cold" kind:comment')).ok, "the same one, in other words"
 
 
@@ -106,32 +107,41 @@ async def test_a_flood_from_many_networks_does_not_hold_up_the_next_call(world: 
         assert (await ana.says(line)).ok
     assert (await world.person("mal0").says('/comment P-1 "Spam"')).ok
 
-    def many(tx: UnitOfWork) -> None:
+    def insert_comments(tx: UnitOfWork) -> None:
         first = objections.by_number(tx, 1, 1)
         assert first is not None
-        told = "group_id", "poll_id", "kind", "state", "raised_at", "stakeholder", "text_seq", "was_asked_for"
+        copied_fields = (
+            "group_id",
+            "poll_id",
+            "kind",
+            "state",
+            "raised_at",
+            "stakeholder",
+            "text_seq",
+            "is_public_comment",
+        )
         for number in range(2, 501):
-            own = {"key": f"spam {number}", "number": 100 + number, "raised_by": 100 + number}
-            values: dict[str, Any] = first.model_dump(include={*told}) | own
+            unique_values = {"key": f"spam {number}", "number": 100 + number, "raised_by": 100 + number}
+            values: dict[str, Any] = first.model_dump(include={*copied_fields}) | unique_values
             tx.add(objections.ObjectionRow(**values))
 
-    await world.app.store.write(many)
-    refused = await world.person("mal1").says('/comment P-1 "More spam"')
-    assert refused.text == "500 comments wait for an answer here. Try again when some have one."
+    await world.app.store.write(insert_comments)
+    rejected = await world.person("mal1").says('/comment P-1 "More spam"')
+    assert rejected.text == "500 comments wait for an answer here. Try again when some have one."
     assert (await ben.says('/comment P-1 "The islands are missing"')).ok, "members have room"
     for number in range(10):
         assert (await world.person("mal0").says(f'/poll sign P-2 organisation "Club {number}"')).ok
-    refused = await world.person("mal0").says("/poll sign P-2 myself")
-    assert refused.text == "You signed 10 times today. You can sign more tomorrow."
+    rejected = await world.person("mal0").says("/poll sign P-2 myself")
+    assert rejected.text == "You signed 10 times today. You can sign more tomorrow."
 
 
 async def test_reminders(world: World) -> None:
     _, ben, hal = await with_stranger(world)
-    refused = await hal.says('/remind "Tea" tomorrow to:group')
-    assert refused.text == "You joined less than 7 days ago. A facilitator can remind the group."
+    rejected = await hal.says('/remind "Tea" tomorrow to:group')
+    assert rejected.text == "You joined less than 7 days ago. A facilitator can remind the group."
     assert (await ben.says('/remind "Tea" tomorrow to:group')).ok
-    refused = await ben.says('/remind "Tea" tomorrow to:group')
-    assert refused.text == "You set 1 reminder for the group today. You can set more tomorrow."
+    rejected = await ben.says('/remind "Tea" tomorrow to:group')
+    assert rejected.text == "You set 1 reminder for the group today. You can set more tomorrow."
     for _ in range(10):
         assert (await hal.says('/remind "Tea" tomorrow')).ok
     assert "You have 10 reminders. Stop one first:" in (await hal.says('/remind "Tea" tomorrow')).text
@@ -144,8 +154,8 @@ async def test_groups_that_somebody_starts(world: World, closes: bool) -> None:
         assert (await hal.says(f"/group create Gold{number}", f"#c{number}")).ok
         if closes:
             assert (await hal.says("/group close reason:Done sure:yes", f"#c{number}")).ok
-    refused = await hal.says('/group create "Gold"', "#c9")
-    assert refused.text == "You started 3 groups today. You can start more tomorrow."
-    assert refused.why is ErrorCode.CONFLICT
+    rejected = await hal.says('/group create "Gold"', "#c9")
+    assert rejected.text == "You started 3 groups today. You can start more tomorrow."
+    assert rejected.why is ErrorCode.CONFLICT
     await world.passes(days=1)
     assert (await hal.says('/group create "Gold"', "#c9")).ok

@@ -1,7 +1,7 @@
-"""Every promise about time is kept in random histories, and people are left in peace.
+"""In random histories, every promised notification arrives on time, and members get no unnecessary messages.
 
-Each promise comes from a confirmation or from the guides, never from the planner's functions, and is looked for by its
-unique title in what was posted. `make test` plays a few histories. To play more, or one again:
+Each promise comes from a confirmation or from the guides, never from the planner's functions, and is found
+in the posted messages by its unique title. `make test` runs a few histories. To run more, or to repeat one:
 
     PROMISE_HISTORIES=300 .venv/bin/pytest tests/integration/test_random_histories.py
     PROMISE_HISTORIES=300 pytest "tests/integration/test_random_histories.py::test_promises_are_kept[sqlite-217]"
@@ -50,16 +50,18 @@ HISTORIES = int(os.environ.get("PROMISE_HISTORIES", "16"))
 MAX_MESSAGES_PER_WEEK = 3
 """Unrequested messages per person, on average. A single history with ten deadlines a week may need more."""
 FOR_ORGANISERS = r"Everybody has voted: {0}|{0}.*\nIt has no topics"
-"""What the person who opened a poll or scheduled a meeting is asked, even after their own answer."""
+"""Prompts that the organiser of a poll or meeting receives even after responding."""
 REASONS = {"absence": {"away"}, "refusal": {"opted_out"}, "downtime": {"downtime", "outage"}}
-"""What excuses a miss, and the reasons by which the delivery log must then explain it."""
+"""The excuses for a missed notification, and the reasons that the delivery log must then give."""
 
 
 def overlaps(spans: Sequence[Span], since: datetime, until: datetime) -> bool:
+    """Return whether any of the spans overlaps a period, including its end points."""
     return any(start <= until and since <= end for start, end in spans)
 
 
 def is_requested(message: Received) -> bool:
+    """Return whether a message is a reminder, digest or invitation that somebody explicitly requested."""
     return (
         message.text.startswith(("Reminder: Note", "Your week in", "Digest for"))
         or "invites you" in message.text
@@ -68,21 +70,26 @@ def is_requested(message: Received) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Audit:
-    """Compares a history's promises with its messages. Each `check_` method yields the promises that were broken."""
+    """A comparison of a history's promises with its messages. Each `check_` method yields broken promises."""
 
     history: History
     log: Sequence[LogEntry]
     turns: Sequence[Turn]
 
-    # What was true
+    # Queries about the history
 
     def list_settings(self, name: str, since: datetime, until: datetime) -> list[Settings]:
         """List the settings that were in force at some time of a period."""
-        every = self.history.settings[name]
-        ends = [*(later.since for later in every[1:]), datetime.max.replace(tzinfo=UTC)]
-        return [each for each, end in zip(every, ends, strict=True) if each.since <= until and since < end]
+        all_settings = self.history.settings[name]
+        ends = [*(later.since for later in all_settings[1:]), datetime.max.replace(tzinfo=UTC)]
+        return [
+            settings
+            for settings, end in zip(all_settings, ends, strict=True)
+            if settings.since <= until and since < end
+        ]
 
     def list_interruptions(self, to: str) -> list[Span]:
+        """List the bot's downtimes and the outages of a recipient's platform."""
         return [*self.history.downtimes, *self.history.outages[to in BY_EMAIL]]
 
     def get_latest_arrival(self, to: str, due: datetime) -> datetime:
@@ -100,30 +107,39 @@ class Audit:
     def list_regular_times(
         self, settings: Settings, since: datetime, until: datetime, *, weekly: bool
     ) -> list[datetime]:
-        zone = ZoneInfo(settings.zone)
+        """List the times in a period at which the settings schedule a daily or weekly message."""
+        timezone = ZoneInfo(settings.zone)
         working_days = [day for day in range(7) if day not in settings.quiet][: 1 if weekly else 7]
-        days = (since.astimezone(zone).date() + number * DAY for number in range((until - since).days + 2))
-        times = (
-            datetime.combine(day, time(settings.hour), zone) for day in days if day.weekday() in working_days
+        days = (
+            since.astimezone(timezone).date() + number * DAY for number in range((until - since).days + 2)
         )
-        return [moment.astimezone(UTC) for moment in times if since < moment <= until]
+        times = (
+            datetime.combine(day, time(settings.hour), timezone)
+            for day in days
+            if day.weekday() in working_days
+        )
+        return [candidate.astimezone(UTC) for candidate in times if since < candidate <= until]
 
     def explain_miss(self, name: str, channel: str, short_id: str, since: datetime, until: datetime) -> str:
         """Return "" if a miss in a period has an excuse that the delivery log names, or else what is wrong."""
         applies = {
             "absence": overlaps(self.history.absences.get((name, channel), ()), since, until),
-            "refusal": any(each.messages == "channel" for each in self.list_settings(name, since, until)),
+            "refusal": any(
+                settings.messages == "channel" for settings in self.list_settings(name, since, until)
+            ),
             "downtime": overlaps(self.list_interruptions(name), since, until),
         }
         accepted = {reason for excuse, reasons in REASONS.items() if applies[excuse] for reason in reasons}
-        theirs = (e.notification for e in self.log if (e.person, e.group) == (name, GROUP_NAMES[channel]))
-        logged = {entry.reason.value for entry in theirs if entry.short_id == short_id}
+        notifications = (
+            e.notification for e in self.log if (e.person, e.group) == (name, GROUP_NAMES[channel])
+        )
+        logged = {entry.reason.value for entry in notifications if entry.short_id == short_id}
         return "" if accepted & logged else f"excuses: {sorted(accepted)}, logged: {sorted(logged)}"
 
     def expect(
         self, name: str, task: Task, what: str, since: datetime, until: datetime, text: str = ""
     ) -> Iterator[str]:
-        """Expect a new message about a task in a period, unless the person has dealt with it by its end."""
+        """Yield a problem if no message about a task arrived in a period, unless it was done or is excused."""
         is_due = until <= self.history.end and (bool(text) or task.done_at.get(name, until + DAY) > until)
         messages = self.history.world.list_messages(name, text) if text else self.list_daily(name, task.title)
         # When an outage has just ended, the next attempt may be minutes away. The log does not count that as late.
@@ -134,26 +150,27 @@ class Audit:
             and not has_arrived
             and (problem := self.explain_miss(name, task.channel, task.short_id, since, until))
         ):
-            yield f"{name} got no {what} of {task.title} from {since:%a %d %H:%M} to {until:%a %d %H:%M} ({problem})"
+            period = f"from {since:%a %d %H:%M} to {until:%a %d %H:%M}"
+            yield f"{name} got no {what} of {task.title} {period} ({problem})"
 
-    # What somebody scheduled
+    # Scheduled messages
 
     def check_reminders(self) -> Iterator[str]:
-        """Each arrives once, at the confirmed time, whatever the settings. After an interruption it arrives late."""
+        """Check that each reminder arrives once, at the confirmed time or after an interruption ends."""
         for reminder in self.history.reminders:
             arrivals = [
                 m.at for m in self.history.world.list_messages(reminder.to, f"Reminder: {reminder.title}")
             ]
             times = [due for due in reminder.times if due <= self.history.end]
             is_kept = len(arrivals) == len(times) and all(
-                due <= at <= self.get_latest_arrival(reminder.to, due)
-                for due, at in zip(times, arrivals, strict=True)
+                due <= arrival <= self.get_latest_arrival(reminder.to, due)
+                for due, arrival in zip(times, arrivals, strict=True)
             )
             if not is_kept:
                 yield f"{reminder.title} was confirmed for {[*map(str, times)]} and came {[*map(str, arrivals)]}"
 
     def check_closes(self) -> Iterator[str]:
-        """The channel hears each result once. Results within five minutes may share a post."""
+        """Check that each result is posted once. Results within five minutes may share a post."""
         for poll in self._list_closed_polls():
             posts = self.history.world.list_messages(poll.channel, f": {poll.title}?")
             results = [post.at for post in posts if post.is_silent and "Vote now" not in post.text]
@@ -162,44 +179,52 @@ class Audit:
                 yield f"{poll.title} closed at {poll.deadline} and its result came {[*map(str, results)]}"
 
     def check_digests(self) -> Iterator[str]:
-        """Digests come at their times, their periods follow each other, and each result is in exactly one."""
+        """Check that digests arrive on schedule, cover contiguous periods and report each result once."""
         for channel, name in COORDINATORS.items():
             title = re.compile(rf"(Your week in|Digest for) {GROUP_NAMES[channel]}\n")
             digests = [m for m in self.history.world.list_messages(name) if title.match(m.text)]
             unused = list(self.history.digest_times[channel])
             for digest in digests:
                 due = next(
-                    (at for at in unused if at <= digest.at <= self.get_latest_arrival(name, at)), None
+                    (when for when in unused if when <= digest.at <= self.get_latest_arrival(name, when)),
+                    None,
                 )
                 if due is None:
                     yield f"a digest for {channel} came at {digest.at}, when none was scheduled"
                 else:
                     unused.remove(due)
-            was_refused = any(each.messages == "channel" for each in self.history.settings[name])
+            was_disabled = any(settings.messages == "channel" for settings in self.history.settings[name])
             periods = [
                 re.findall(r"Period: (\w+ \d+ \w+).*? to (\w+ \d+ \w+)", digest.text)[0] for digest in digests
             ]
             has_one_zone = (
-                len({each.zone for each in self.list_settings(name, self.history.start, self.history.end)})
+                len(
+                    {
+                        settings.zone
+                        for settings in self.list_settings(name, self.history.start, self.history.end)
+                    }
+                )
                 == 1
             )
-            if has_one_zone and not was_refused and any(a[1] != b[0] for a, b in pairwise(periods)):
+            if has_one_zone and not was_disabled and any(a[1] != b[0] for a, b in pairwise(periods)):
                 yield f"the periods of the digests for {channel} do not follow each other: {periods}"
             for poll in (poll for poll in self._list_closed_polls() if poll.channel == channel):
                 named = [m.at for m in digests if re.search(rf"{poll.title}\? (?!Closes)", m.text)]
-                due = next((at for at in self.history.digest_times[channel] if at >= poll.deadline), None)
+                due = next(
+                    (when for when in self.history.digest_times[channel] if when >= poll.deadline), None
+                )
                 latest = self.get_latest_arrival(name, due) if due else None
-                is_missing = latest is not None and not any(at <= latest for at in named)
+                is_missing = latest is not None and not any(when <= latest for when in named)
                 if len(named) > 1 or (
                     is_missing and due and latest and self._explain_digest(name, channel, due, latest)
                 ):
                     yield f"the result of {poll.title} was due in the digest of {due}, and is in those of {named}"
 
     def _explain_digest(self, name: str, channel: str, due: datetime, latest: datetime) -> str:
-        is_refused = any(
-            each.messages == "channel" for each in self.list_settings(name, due - DAY * 3, latest)
+        is_disabled = any(
+            settings.messages == "channel" for settings in self.list_settings(name, due - DAY * 3, latest)
         )
-        return self.explain_miss(name, channel, "", due - DAY * 3, latest) if is_refused else "no excuse"
+        return self.explain_miss(name, channel, "", due - DAY * 3, latest) if is_disabled else "no excuse"
 
     def _list_closed_polls(self) -> list[Task]:
         return [
@@ -208,10 +233,10 @@ class Audit:
             if task.kind == "poll" and task.deadline < self.history.end - DAY
         ]
 
-    # What is pending
+    # Pending items
 
     def check_deadlines(self) -> Iterator[str]:
-        """Anyone who still has to act is told before the day of the deadline, or at least before the deadline."""
+        """Check that anyone who still has to act is reminded before the deadline, if possible a day earlier."""
         for task in self.history.tasks:
             if task.kind == "poll" and task.deadline - task.created_at <= DAY:
                 continue
@@ -232,7 +257,7 @@ class Audit:
         regular = regular or self.list_regular_times(settings, earliest, latest, weekly=False)
         if changes or not regular:
             return since, deadline - MINUTE
-        # To share a message it may come earlier: from the day before the person's own last regular one.
+        # To share a message, the reminder may come as early as the day before the last regular one.
         own = self.list_regular_times(
             settings, deadline - 6 * DAY, latest, weekly=settings.messages == "weekly"
         )
@@ -240,7 +265,7 @@ class Audit:
         return max(known_from, day_before.astimezone(UTC)), regular[-1]
 
     def check_new_action_items(self) -> Iterator[str]:
-        """An assignee hears of a new action item in one of their next two regular messages, and within a week."""
+        """Check that a new action item is announced in one of the next two regular messages, within a week."""
         for task in (task for task in self.history.tasks if task.is_announced):
             (name,), since = task.people, task.created_at
             until = since + 8 * DAY
@@ -252,7 +277,7 @@ class Audit:
                 yield from self.expect(name, task, "announcement", since, regular[:2][-1])
 
     def check_overdue(self) -> Iterator[str]:
-        """An overdue action item is chased each week."""
+        """Check that the assignee of an overdue action item is reminded every week."""
         for task in (task for task in self.history.tasks if task.kind == "action"):
             (name,) = task.people
             notices = [m.at for m in self.list_daily(name, f"{task.title} was due")]
@@ -262,7 +287,7 @@ class Audit:
                 yield from self.expect(name, task, "overdue notice", last + MINUTE, until)
 
     def check_turns(self) -> Iterator[str]:
-        """Anyone whose turn has begun was asked before, and is told within a day."""
+        """Check that each turn's holder was asked in advance and is notified within a day of its start."""
         for turn in self.turns:
             for holder in turn.holders:
                 task = Task(
@@ -278,11 +303,11 @@ class Audit:
                 )
 
     def check_email(self) -> Iterator[str]:
-        """With default settings, questions and results are emailed within a day. Each result is announced once."""
+        """Check that polls and results are emailed within a day by default, and each result only once."""
         for poll in self._list_closed_polls():
             for name in (name for name in poll.people if name in BY_EMAIL):
                 closed_at = self.get_latest_arrival("", poll.deadline)
-                for what, since, text in (
+                for description, since, text in (
                     ("question", poll.created_at, ""),
                     ("result", poll.deadline, poll.title),
                 ):
@@ -293,13 +318,13 @@ class Audit:
                     until = (closed_at if text else since) + (DAY + HOUR if is_default else 9 * DAY)
                     if not changes:
                         yield from self.expect(
-                            name, poll, what, since, until if text else min(until, poll.deadline), text
+                            name, poll, description, since, until if text else min(until, poll.deadline), text
                         )
                 if len([m for m in self.list_daily(name, poll.title) if m.at > closed_at]) > 1:
                     yield f"{name} was told the result of {poll.title} twice"
 
     def check_weekly_digests(self) -> Iterator[str]:
-        """By email the weekly digest comes at the reader's hour, and repeats no result."""
+        """Check that the weekly email digest arrives at the recipient's hour and repeats no result."""
         for name in BY_EMAIL:
             digests = self.history.world.list_messages(name, "This week")
             for poll in self._list_closed_polls():
@@ -314,20 +339,23 @@ class Audit:
             for digest in digests:
                 settings, *changes = self.list_settings(name, digest.at - 2 * DAY, digest.at + MINUTE)
                 absences = [
-                    span for (who, _), spans in self.history.absences.items() if who == name for span in spans
+                    span
+                    for (absentee, _), spans in self.history.absences.items()
+                    if absentee == name
+                    for span in spans
                 ]
                 was_held = changes or overlaps(
                     [*self.list_interruptions(name), *absences], digest.at - 2 * DAY, digest.at
                 )
                 is_first = digest.at < self.history.start + 2 * DAY
-                at = digest.at.astimezone(ZoneInfo(settings.zone))
-                if not was_held and not is_first and at.time() != time(settings.hour):
-                    yield f"{name} got a weekly digest at {at}, and their hour is {settings.hour}"
+                local_time = digest.at.astimezone(ZoneInfo(settings.zone))
+                if not was_held and not is_first and local_time.time() != time(settings.hour):
+                    yield f"{name} got a weekly digest at {local_time}, and their hour is {settings.hour}"
 
-    # Calm
+    # Unwanted messages
 
     def check_nothing_done_is_mentioned(self) -> Iterator[str]:
-        """Nobody is told of what they have done."""
+        """Check that nobody is reminded of something that they have already done."""
         for task in self.history.tasks:
             for name, done_at in task.done_at.items():
                 until = task.deadline if task.kind == "poll" else self.history.end
@@ -341,15 +369,17 @@ class Audit:
                     yield f"{name} was told of {task.title} at {mentions[0].at}, after dealing with it"
 
     def check_calm(self) -> Iterator[str]:
-        """No message comes at night or when they are turned off, unless a deadline or an outage forces its time."""
+        """Check that no message arrives when disabled, or at night unless a deadline or outage forces it."""
         for name in PEOPLE:
             for message in self.list_daily(name):
-                every = self.list_settings(name, message.at - MINUTE, message.at)
-                if not every or overlaps(self.history.outages[name in BY_EMAIL], message.at, message.at):
+                all_settings = self.list_settings(name, message.at - MINUTE, message.at)
+                if not all_settings or overlaps(
+                    self.history.outages[name in BY_EMAIL], message.at, message.at
+                ):
                     continue
-                if all(settings.messages == "channel" for settings in every):
+                if all(settings.messages == "channel" for settings in all_settings):
                     yield f"{name} got a message at {message.at}, with messages turned off"
-                hours = [message.at.astimezone(ZoneInfo(settings.zone)).hour for settings in every]
+                hours = [message.at.astimezone(ZoneInfo(settings.zone)).hour for settings in all_settings]
                 is_forced = "facilitate" in message.text or any(
                     task.title in message.text and (task.moved_at or message.at + DAY >= task.deadline)
                     for task in self.history.tasks
@@ -391,16 +421,16 @@ async def test_promises_are_kept(
         history = History(world, random)
         await history.play()
         log = await world.world.reads(lambda tx: delivery_log.list_log(tx, ALWAYS))
-        every_turn = await world.world.reads(lambda tx: turns.of_rota(tx, 1))
+        all_turns = await world.world.reads(lambda tx: turns.of_rota(tx, 1))
     assert [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR] == []
-    audit = Audit(
+    checker = Audit(
         history,
         log,
-        [turn for turn in every_turn if turn.state in (turns.TurnStatus.RUNNING, turns.TurnStatus.OVER)],
+        [turn for turn in all_turns if turn.state in (turns.TurnStatus.RUNNING, turns.TurnStatus.OVER)],
     )
     broken = [
-        problem for name in dir(audit) if name.startswith("check_") for problem in getattr(audit, name)()
+        problem for name in dir(checker) if name.startswith("check_") for problem in getattr(checker, name)()
     ]
     assert not broken, "\n".join((*broken, "", *history.script))
-    message_rates.append(audit.count_messages_per_week())
+    message_rates.append(checker.count_messages_per_week())
     record_property("messages_per_week", message_rates[-1])

@@ -1,4 +1,4 @@
-"""One person with two accounts: one seat, one ballot, one voice, whichever account they use."""
+"""A person with two linked accounts has one membership and one ballot, whichever account they use."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.postgres
 
 
 async def three(world: World) -> tuple[Actor, Actor, Actor, Actor]:
-    """Ana coordinates; Ben has a second account, ben2; Cleo."""
+    """Create a group and return Ana (coordinator), Ben, Ben's second account and Cleo."""
     ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     await bind(world, "ben", "ben2")
     return ana, ben, world.person("ben2"), cleo
@@ -63,8 +63,8 @@ async def test_there_is_one_ballot(world: World) -> None:
 async def test_there_is_one_voice(world: World) -> None:
     ana, ben, other, _ = await three(world)
     assert (await ana.says('/action add "Draft" who:"@ben, @ben2" due:"in 5 days"')).ok
-    heard = await ana.says("/action show A-1")
-    assert heard.text.startswith("Draft\nben, due")
+    result = await ana.says("/action show A-1")
+    assert result.text.startswith("Draft\nben, due")
     assert (await other.says("/action done A-1")).ok
     assert not (await ben.says("/member alternate @ben2")).ok
     assert (await ana.says("/member role @ben2 facilitator")).ok
@@ -80,8 +80,8 @@ async def test_a_user_group_may_have_either_account_or_both(world: World) -> Non
     assert (await world.person("dan").whispers("/settings zone:Paris")).ok
     await bind(world, "dan", "dan2")
     group = civil("ben", "ben2", "dan", "dan2")
-    made = " ".join((await ana.says_of("/member add @civil civil society", group)).text.split())
-    assert made == "Added: dan (civil society) Already members: ben"
+    reply = " ".join((await ana.says_of("/member add @civil civil society", group)).text.split())
+    assert reply == "Added: dan (civil society) Already members: ben"
     assert "private sector" in (await ben.whispers("/member show")).text
     assert "civil society" in (await world.person("dan2").whispers("/member show")).text
 
@@ -90,17 +90,17 @@ async def test_votes_that_race_from_two_platforms_are_one(world: World) -> None:
     ana, ben = await seated(world, ana=GOVERNMENT, ben=PRIVATE)
     on_discord = AccountRef("discord", "1", "2")
 
-    async def sends(line: str, *, account: AccountRef | None = None) -> str:
+    async def send(line: str, *, account: AccountRef | None = None) -> str:
         request = ben.request(line)
         return text_of(await world.sends(replace(request, actor=account or request.actor)))
 
-    joined = await sends(f"/member link {await code_of(ben)} confirm:yes", account=on_discord)
+    joined = await send(f"/member link {await code_of(ben)} confirm:yes", account=on_discord)
     assert "are linked" in " ".join(joined.split())
     assert (await ana.says('/poll open "Open?"')).ok
     assert (await ana.says('/poll open "Secret?" secret:yes')).ok
     for poll in ("P-1", "P-2"):
-        answers = await asyncio.gather(
-            sends(f"/vote {poll} yes"), sends(f"/vote {poll} no", account=on_discord)
+        replies = await asyncio.gather(
+            send(f"/vote {poll} yes"), send(f"/vote {poll} no", account=on_discord)
         )
-        assert all(" no" in answer or " yes" in answer for answer in answers), answers
+        assert all(" no" in reply or " yes" in reply for reply in replies), replies
         assert await cast(world, poll) == 1

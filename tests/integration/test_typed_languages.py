@@ -1,4 +1,4 @@
-"""People type in their own language, in a group that speaks English."""
+"""Users can type commands in their own language, even in an English-speaking group."""
 
 from __future__ import annotations
 
@@ -44,35 +44,36 @@ async def test_a_day_in_another_language(world: World, language: str) -> None:
     await ben.says("/join private sector")
     assert "You represent: civil society" in (await chloe.says(f"/join {society}")).text
     assert "Fri 4 Dec, 17:00" in (await ana.says(poll)).text
-    for person, typed, meant in ((ana, yes, "yes"), (ben, no, "no"), (chloe, abstain, "abstain")):
-        assert f"You voted {meant}" in (await person.says(f"/vote P-1 {typed}")).text
+    for actor, text, expected in ((ana, yes, "yes"), (ben, no, "no"), (chloe, abstain, "abstain")):
+        assert f"You voted {expected}" in (await actor.says(f"/vote P-1 {text}")).text
     assert "ben, due Mon 7 Dec" in (await ana.says(action)).text
     assert "I will remind you Wed 2 Dec, 09:00" in (await ana.says(remind)).text
     assert "away from Thu 10 Dec until Sun 20 Dec" in (await ben.says(away)).text
 
 
 async def test_the_first_lines_of_a_spanish_group(world: World) -> None:
-    """Nobody has told a language yet, so the first line has to be read in any."""
+    """No language has been configured yet, so the first line must be parsed in all of them."""
     ana, ben = world.people("ana", "ben")
     assert (
         "Ciudad de México" in (await ana.says('/group create "Agua" idioma:es zona:"Ciudad de México"')).text
     )
-    for person in (ana, ben):
-        await person.says("/join sociedad civil")
-    for typed, meant in (
+    for actor in (ana, ben):
+        await actor.says("/join sociedad civil")
+    for text, expected in (
         ("el 15 de cada mes", "cada mes, el 15,"),
         ("de lunes a viernes a las 9", "de lunes a viernes a las 09:00"),
         ("el martes 15 de diciembre a las 10 de la mañana", "mar, 15 dic, 10:00"),
     ):
-        assert meant in (await ana.says(f'/remind {typed} "Acta"')).text
+        assert expected in (await ana.says(f'/remind {text} "Acta"')).text
     assert "todo el grupo, cada lunes" in (await ana.says('/remind "Acta" todos los lunes a:grupo')).text
     assert not (
         await ana.says('/remind viernes 5 "Acta"')
-    ).ok  # The 5th is a Saturday: it is no hour of each Friday.
+    ).ok  # The 5th is a Saturday, and "5" must not be read as an hour on Friday.
     await ana.says('/poll "¿Vamos?" viernes')
     await ana.says("/vote P-1 sí")
     await ben.says("/vote P-1 sí")
-    assert "Votaciones de Agua" in (await ana.says("/poll lista")).text  # Not "ready", which would close it
+    # "lista" must not be read as "ready", which would close the poll.
+    assert "Votaciones de Agua" in (await ana.says("/poll lista")).text
     await ben.says("/away viernes")
     assert (await ben.says("/away ya volví")).ok
 
@@ -82,7 +83,7 @@ async def test_what_people_in_cairo_and_rabat_type(world: World) -> None:
     await ana.says('/group create "Tea" zone:الرباط')
     await ana.says("/join government")
     await ben.says("/join civil society")
-    for line, told in (
+    for line, expected in (
         ('/poll "أين نجتمع؟" "فندق النيل، القاهرة"، "الرباط"', "فندق النيل، القاهرة\u2069 and \u2068الرباط"),
         ('/meet "الخميس 14:00، الأحد 10:00"', "Answers: Thu 3 Dec, 14:00 and Sun 6 Dec, 10:00."),
         ("/meet الخميس 16:00 المدة:ساعة", "Thu 3 Dec, 16:00"),
@@ -91,8 +92,8 @@ async def test_what_people_in_cairo_and_rabat_type(world: World) -> None:
         ("/member import @eva، المجتمع المدني", "eva"),
         ("/settings اللغة:عربي", "العربية"),
     ):
-        heard = await ana.says(line)
-        assert told in heard.text, (line, heard.text)
+        result = await ana.says(line)
+        assert expected in result.text, (line, result.text)
     await ana.says("/settings zone:القاهرة")
     assert "الجمعة والسبت" in (await ana.says("/settings")).text  # The weekend in Egypt.
     assert "من الأحد إلى الخميس" in (await ana.says('/remind "كل يوم عمل" "السجل"')).text

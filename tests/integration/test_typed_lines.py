@@ -1,4 +1,4 @@
-"""What people type from habit: each word ends up where it belongs, or is asked about, and never in a text unseen."""
+"""Each word of a typed command is bound to the right parameter or confirmed, and is never silently misplaced."""
 
 from __future__ import annotations
 
@@ -20,19 +20,20 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def three(world: World) -> list[Actor]:
-    """Ana coordinates; Ben and Chloe are members. It is Tuesday, 1 December 2026."""
+    """Create a group of Ana (coordinator), Ben and Chloe on Tuesday 1 December 2026."""
     return await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloe=CIVIL)
 
 
 @played_once
 async def with_poll(world: World) -> Actor:
+    """Create the group with one open poll, and return Ana."""
     ana, *_ = await three(world)
     await ana.says('/poll "Shall we meet?" friday')
     return ana
 
 
 ANA, BEN, CHLOE = 1, 2, 3
-"""Their numbers on the record."""
+"""Participant numbers in the audit log."""
 
 
 @pytest.mark.parametrize(
@@ -50,16 +51,16 @@ async def test_an_action_has_its_person_and_its_date(
     world: World, line: str, text: str, owner: int, due: str | None
 ) -> None:
     ana, *_ = await three(world)
-    heard = await ana.says(line)
+    result = await ana.says(line)
     (added,) = await facts(world, "action.added")
-    assert (added["text"], added["owners"]) == (text, [owner]), heard.text
+    assert (added["text"], added["owners"]) == (text, [owner]), result.text
     assert str(added.get("due"))[:10] == str(due)
-    assert text in heard.text
+    assert text in result.text
     assert (await ana.presses("Undo")).ok
 
 
 @pytest.mark.parametrize(
-    ("line", "answers"),
+    ("line", "options"),
     [
         ('/poll open "Which day?" Monday, Tuesday, Wednesday', ["Monday", "Tuesday", "Wednesday"]),
         ('/poll open "Lunch?" "Pizza" "Sushi"', ["Pizza", "Sushi"]),
@@ -76,13 +77,13 @@ async def test_an_action_has_its_person_and_its_date(
     ],
 )
 async def test_a_poll_has_the_answers_that_were_typed(
-    world: World, line: str, answers: list[str] | None
+    world: World, line: str, options: list[str] | None
 ) -> None:
     ana, *_ = await three(world)
-    heard = await ana.says(line)
+    result = await ana.says(line)
     (opened,) = await facts(world, "poll.opened")
-    assert opened.get("options") == answers, heard.text
-    assert str(opened["question"]) in heard.text
+    assert opened.get("options") == options, result.text
+    assert str(opened["question"]) in result.text
 
 
 @pytest.mark.parametrize(
@@ -108,8 +109,8 @@ async def test_a_secret_poll_is_never_public_by_mistake(world: World) -> None:
 
 async def test_25_answers_stand_in_a_menu(world: World) -> None:
     ana, *_ = await three(world)
-    places = " | ".join(f"Room {number}, {'north ' * 12}wing {number}" for number in range(25))
-    assert (await ana.says(f'/poll open "Where?" options:"{places}"')).ok
+    options = " | ".join(f"Room {number}, {'north ' * 12}wing {number}" for number in range(25))
+    assert (await ana.says(f'/poll open "Where?" options:"{options}"')).ok
 
 
 async def test_an_answer_called_like_another_button_stands_in_a_menu(world: World) -> None:
@@ -129,8 +130,8 @@ async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> No
         ("/away 31 novembre", "31 novembre"),
         ("/meet 30 de febrero 14:00", "30 de febrero 14:00"),
     ]:
-        heard = await ana.says(line)
-        assert f"There is no “{day}” in the calendar." in heard.text, line
+        result = await ana.says(line)
+        assert f"There is no “{day}” in the calendar." in result.text, line
 
 
 @pytest.mark.parametrize(
@@ -175,9 +176,9 @@ async def test_what_means_two_things_is_asked_about_with_buttons(
     world: World, line: str, question: str, buttons: list[str]
 ) -> None:
     ana, *_ = await three(world)
-    heard = await ana.says(line)
+    result = await ana.says(line)
     shown = "  ".join(f"[{number}] {label}" for number, label in enumerate(buttons, 1))
-    assert heard.text == f"{question}\n{shown}"
+    assert result.text == f"{question}\n{shown}"
     assert (await ana.presses(buttons[0])).ok
 
 
@@ -196,8 +197,8 @@ async def test_what_means_two_things_is_asked_about_with_buttons(
 )
 async def test_what_people_type_about_the_only_poll(world: World, line: str) -> None:
     ana = await with_poll(world)
-    heard = await ana.says(line)
-    assert heard.ok, heard.text
+    result = await ana.says(line)
+    assert result.ok, result.text
 
 
 async def test_what_cannot_be_undone_is_asked_about_where_nobody_named_the_thing(world: World) -> None:
@@ -237,8 +238,8 @@ async def test_who_cannot_vote_is_told_why(world: World) -> None:
     dan = world.person("dan")
     for polls in range(2):
         assert (await ana.says(f'/poll "Question {polls}?"')).ok
-        refused = await dan.says("/vote yes")
-        assert "Whom do you represent?" in refused.text
+        rejected = await dan.says("/vote yes")
+        assert "Whom do you represent?" in rejected.text
 
 
 async def test_of_several_things_one_is_chosen(world: World) -> None:
@@ -261,28 +262,28 @@ async def test_of_several_things_one_is_chosen(world: World) -> None:
 )
 async def test_a_reminder_in_any_order(world: World, line: str) -> None:
     ana, *_ = await three(world)
-    heard = await ana.says(line)
-    assert "Fri 4 Dec, 09:00" in heard.text
-    assert "“call”" in heard.text
+    result = await ana.says(line)
+    assert "Fri 4 Dec, 09:00" in result.text
+    assert "“call”" in result.text
 
 
 @pytest.mark.parametrize(
-    ("typed", "needed"),
+    ("argument", "expected"),
     [("quorum:3", "1"), ("quorum:majority", "2/3"), ("quorum:>1/2", "2/3"), ("quorum:half", "1/2")],
 )
-async def test_a_quorum_in_everybodys_words(world: World, typed: str, needed: str) -> None:
+async def test_a_quorum_in_everybodys_words(world: World, argument: str, expected: str) -> None:
     ana, *_ = await three(world)
-    heard = await ana.says(f'/poll open "Shall we meet?" {typed}')
-    assert heard.ok, heard.text
+    result = await ana.says(f'/poll open "Shall we meet?" {argument}')
+    assert result.ok, result.text
     (opened,) = await facts(world, "poll.opened")
     rules: Any = opened["rules"]
-    assert rules["quorum"] == needed
+    assert rules["quorum"] == expected
 
 
 async def test_the_line_in_place_of_a_window_works_as_it_is_copied(world: World) -> None:
     ana, *_ = await three(world)
-    asked = await ana.says('/poll "Which day?" Monday morning, Tuesday')
-    shown = asked.text.splitlines()[0].removeprefix("Is this what you mean? ")
+    prompt = await ana.says('/poll "Which day?" Monday morning, Tuesday')
+    shown = prompt.text.splitlines()[0].removeprefix("Is this what you mean? ")
     assert (await ana.says(shown)).ok, shown
     (opened,) = await facts(world, "poll.opened")
     assert (opened["question"], opened["options"]) == ("Which day?", ["Monday morning", "Tuesday"])
@@ -290,25 +291,26 @@ async def test_the_line_in_place_of_a_window_works_as_it_is_copied(world: World)
 
 async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_forms(world: World) -> None:
     ana, *_ = await three(world)
-    asked = await ana.says("/poll Adopt the plan friday")
-    assert (asked.why, asked.posts) == (ErrorCode.INCOMPLETE, [])
+    prompt = await ana.says("/poll Adopt the plan friday")
+    assert (prompt.why, prompt.posts) == (ErrorCode.INCOMPLETE, [])
     assert (
-        asked.text == 'Is this what you mean? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
+        prompt.text
+        == 'Is this what you mean? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
     )
     assert (await ana.presses("Confirm")).post().startswith("P-1  Adopt the plan\n")
 
 
 async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:
     ana, *_ = await three(world)
-    asked = await ana.says("/remind call the printer")
-    assert asked.text.endswith('/reminder add text:"call the printer" when:… to:me')
+    prompt = await ana.says("/remind call the printer")
+    assert prompt.text.endswith('/reminder add text:"call the printer" when:… to:me')
 
 
 async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(world: World) -> None:
     ana = await with_poll(world)
-    asked = await ana.says("/poll cancel P-1 not now sure:yes")
-    assert asked.why is ErrorCode.INCOMPLETE
-    assert "Cancel this poll?" in asked.text
+    prompt = await ana.says("/poll cancel P-1 not now sure:yes")
+    assert prompt.why is ErrorCode.INCOMPLETE
+    assert "Cancel this poll?" in prompt.text
     assert not await facts(world, "poll.withdrawn")
     assert (await ana.says("/poll cancel sure:yes")).ok
 
@@ -377,9 +379,9 @@ async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
 )
 async def test_a_recurrence_with_an_end_is_refused(world: World, line: str) -> None:
     ana, *_ = await three(world)
-    refused = await ana.says(line)
-    assert refused.why is ErrorCode.MALFORMED
-    assert refused.text.startswith("A recurrence cannot have an end.")
+    rejected = await ana.says(line)
+    assert rejected.why is ErrorCode.MALFORMED
+    assert rejected.text.startswith("A recurrence cannot have an end.")
 
 
 @pytest.mark.parametrize(
@@ -396,12 +398,13 @@ async def test_before_friday_ends_when_friday_begins(world: World, line: str) ->
     ana, *_ = await three(world)
     await ana.says('/poll "Coffee?" wednesday')
     await ana.says('/action "Write" wednesday')
-    heard = await ana.says(line)
-    assert heard.ok, heard.text
-    assert "Thu 3 Dec" in heard.text
+    result = await ana.says(line)
+    assert result.ok, result.text
+    assert "Thu 3 Dec" in result.text
 
 
 async def edit(actor: Actor) -> Form:
+    """Click the Edit button and return the form that it opens."""
     request = actor.world.stage.pressed(actor.name, "Edit")
     assert request is not None
     form = await actor.world.sends(request)
@@ -411,9 +414,9 @@ async def edit(actor: Actor) -> Form:
 
 async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(world: World) -> None:
     ana = await with_poll(world)
-    refused = await ana.says("/poll remind P-1 on friday")
-    assert refused.why is ErrorCode.MALFORMED
-    assert refused.text.splitlines() == [
+    rejected = await ana.says("/poll remind P-1 on friday")
+    assert rejected.why is ErrorCode.MALFORMED
+    assert rejected.text.splitlines() == [
         "“on friday” does not fit this command.",
         "Usage: /poll nudge POLL",
         "For example: /poll P-1 remind",
@@ -427,7 +430,7 @@ async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(wo
 
 
 async def test_the_longest_lines_hold_up_nobody(world: World) -> None:
-    """Each of them took up to two minutes, in which nobody else was answered."""
+    """Each of these lines once took up to two minutes to parse, during which nobody else got a reply."""
     (ana,) = await seated(world, ana=GOVERNMENT)
     for line in ('/poll "Adopt?" ', "/remind ", "/member away ", "/member add "):
         for word in ("a ", ", ", "friday ", "and "):

@@ -1,4 +1,4 @@
-"""**Undo** takes back what was done last, until somebody else has gone on with it. Then it says what is left to do."""
+"""Undo reverts the user's last command, unless others have built on it. In that case it offers an alternative."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def began(world: World) -> None:
-    """Ana, Ben and Cleo decide by simple majority."""
+    """Create a group of Ana, Ben and Cleo that decides by simple majority."""
     ana, ben, cleo = world.people("ana", "ben", "cleo")
     await ana.says('/group create "Tea" rules:majority')
-    for each in (ben, cleo):
-        await each.says("/join")
+    for member in (ben, cleo):
+        await member.says("/join")
 
 
 @pytest.mark.parametrize(
-    ("done", "undone"),
+    ("line", "expected"),
     [
         ('/poll "Green tea?" friday', "Undone: Green tea?"),
         ('/action "Buy tea" @ben friday', "Undone: Buy tea."),
@@ -30,13 +30,13 @@ async def began(world: World) -> None:
         ("/group set zone:Nairobi", "Undone: Time zone: UTC"),
     ],
 )
-async def test_a_pressed_and_a_typed_undo_answer_alike(world: World, done: str, undone: str) -> None:
+async def test_a_pressed_and_a_typed_undo_answer_alike(world: World, line: str, expected: str) -> None:
     await began(world)
     ana = world.person("ana")
-    await ana.says(done)
-    assert (await ana.presses("Undo")).text.startswith(undone)
-    await ana.says(done)
-    assert (await ana.says("/undo")).text.startswith(undone)
+    await ana.says(line)
+    assert (await ana.presses("Undo")).text.startswith(expected)
+    await ana.says(line)
+    assert (await ana.says("/undo")).text.startswith(expected)
 
 
 async def test_in_a_private_message_the_last_step_in_any_group_is_undone(world: World) -> None:
@@ -52,7 +52,7 @@ async def test_in_a_private_message_the_last_step_in_any_group_is_undone(world: 
 
 
 @pytest.mark.parametrize(
-    ("done", "then", "left"),
+    ("first_line", "follow_up", "expected"),
     [
         ('/poll "Green tea?" friday', ("ben", "/vote P-1 yes"), "Somebody has voted.\n[1] Cancel poll"),
         (
@@ -68,26 +68,26 @@ async def test_in_a_private_message_the_last_step_in_any_group_is_undone(world: 
     ],
 )
 async def test_after_its_time_undo_says_what_is_left(
-    world: World, done: str, then: tuple[str, str], left: str
+    world: World, first_line: str, follow_up: tuple[str, str], expected: str
 ) -> None:
     await began(world)
     ana = world.person("ana")
-    await ana.says(done)
-    name, line = then
+    await ana.says(first_line)
+    name, line = follow_up
     assert (await world.person(name).says(line)).ok
-    assert (await ana.says("/undo")).text == f"Too late to undo this. {left}"
+    assert (await ana.says("/undo")).text == f"Too late to undo this. {expected}"
 
 
 @pytest.mark.parametrize("secret", ["no", "yes"])
 async def test_only_the_last_step_is_undone(world: World, secret: str) -> None:
-    """A vote has no Undo: nothing older is undone instead of it."""
+    """A vote has no undo, and the command before it must not be undone instead."""
     await began(world)
     ana, ben = world.people("ana", "ben")
     await ana.says(f'/poll "Green tea?" friday secret:{secret}')
     await ben.says("/away 3 weeks")
     assert (await ben.says("/vote no")).ok
-    left = "There is no Undo for what you did last.\n[1] Take my vote back"
-    assert (await ben.says("/undo")).text == left
+    expected = "There is no Undo for what you did last.\n[1] Take my vote back"
+    assert (await ben.says("/undo")).text == expected
     assert (await ben.presses("Take my vote back")).text.startswith("Your vote is taken back.")
     assert (await ben.says("/undo")).text == "There is no Undo for what you did last."
     assert "You are away until" in (await ben.says("/away")).text
@@ -103,13 +103,13 @@ async def test_an_objection_is_taken_back_by_its_own_button(world: World) -> Non
 
 
 @pytest.mark.parametrize(
-    ("done", "left"), [("", "Details"), ("done", "Open again"), ("until monday", "Details")]
+    ("change", "button"), [("", "Details"), ("done", "Open again"), ("until monday", "Details")]
 )
-async def test_an_action_can_be_undone_for_a_day(world: World, done: str, left: str) -> None:
+async def test_an_action_can_be_undone_for_a_day(world: World, change: str, button: str) -> None:
     await began(world)
     ana = world.person("ana")
     await ana.says('/action "Buy tea" friday')
-    if done:
-        await ana.says(f"/action A-1 {done}")
+    if change:
+        await ana.says(f"/action A-1 {change}")
     await world.passes(days=1, minutes=1)
-    assert (await ana.presses("Undo")).text == f"Too late to undo this. A day has passed.\n[1] {left}"
+    assert (await ana.presses("Undo")).text == f"Too late to undo this. A day has passed.\n[1] {button}"

@@ -1,4 +1,4 @@
-"""Every text in the code can be translated, and what is translated is sound."""
+"""Every source text is translatable, and the translations are well formed."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def test_french_is_spoken() -> None:
 
 
 async def test_a_language_begins_with_few_texts(world: World) -> None:
-    """Those of an ordinary week."""
+    """A new translation can start with these texts."""
     week = await read_in(world, WEEK)
     assert 150 < len(week) < 300
 
@@ -64,9 +64,9 @@ async def test_a_language_begins_with_few_texts(world: World) -> None:
 def test_nothing_is_translated_that_nobody_says(
     catalogue: Catalog, messages: list[Message], template: Catalog
 ) -> None:
-    said = {texts_of(message) for message in template}
-    unsaid = [texts_of(message) for message in messages if texts_of(message) not in said]
-    assert unsaid == [], "run: make docs"
+    used = {texts_of(message) for message in template}
+    unused = [texts_of(message) for message in messages if texts_of(message) not in used]
+    assert unused == [], "run: make docs"
     assert not catalogue.obsolete
 
 
@@ -93,7 +93,7 @@ def test_every_plural_has_all_forms(catalogue: Catalog, messages: list[Message])
 
 
 def test_a_sentence_ends_as_its_source_does(messages: list[Message]) -> None:
-    """A full stop that is lost, or one too many, is seen at once where sentences are listed."""
+    """A missing or extra full stop is conspicuous where sentences are listed."""
     same = str.maketrans("。！？：؟", ".!?:?")
 
     def end(text: str) -> str:
@@ -121,7 +121,7 @@ WRONG_MARKS = {
     "ar": (r'[“”"]', r"\s[:؛؟!](\s|$)", r"[?,;](\s|$)"),
     "zh": (r'[«»"]', r"[\u4e00-\u9fff][,:;?!.](\s|$)", r"[。，：；？！、]\s|\s[。，：；？！、]"),
 }
-"""Quotes, ends and blanks that a language does not have."""
+"""Patterns for quotes, sentence endings and spacing that each language does not use."""
 TO_TYPE = re.compile(r'"|^[a-z_]+:$|^[/@]|/\w+ |=| --|\.json')
 
 
@@ -137,15 +137,15 @@ def test_each_language_has_its_own_marks(language: str, messages: list[Message])
 
 
 def test_no_word_stands_twice_and_no_sentence_is_still_english(messages: list[Message]) -> None:
-    """ "de de", and what was copied instead of translated. Single words may be the same in two languages."""
-    slips = []
+    """Single words are exempt, because they may be the same in both languages."""
+    mistakes = []
     for message in messages:
         for text in translations_of(message):
             plain = re.sub(r"\{\w+\}", "{}", text)
             copied = text in texts_of(message) and len(re.findall("[A-Za-z]{2,}", plain)) > 1
             if re.search(r"(?<![\w-])(\w+) \1(?![\w-])", plain) or (copied and not TO_TYPE.search(text)):
-                slips.append(text)
-    assert slips == []
+                mistakes.append(text)
+    assert mistakes == []
 
 
 FORMS = {
@@ -156,7 +156,7 @@ FORMS = {
     "ru": (2, 0, 1, 1, 2, 2),
     "zh": (0, 0, 0, 0, 0, 0),
 }
-"""Which plural form stands with 0, 1, 2, 3, 11 and 100."""
+"""The index of the plural form for 0, 1, 2, 3, 11 and 100."""
 
 
 def test_numbers_have_their_forms(language: str) -> None:
@@ -166,34 +166,38 @@ def test_numbers_have_their_forms(language: str) -> None:
 
 
 def _buttons() -> set[str]:
-    """The texts of buttons, as they stand in the code."""
-    named = re.compile(r'\b[bB]utton\((?:\w+, )?Text\("([^"{]+)"\)')
+    """Return the button labels that appear as literals in the source code."""
+    pattern = re.compile(r'\b[bB]utton\((?:\w+, )?Text\("([^"{]+)"\)')
     files = (file for package in ("bot", "adapters", "commands") for file in Path(package).rglob("*.py"))
-    return {found for file in files for found in named.findall(file.read_text("utf-8"))}
+    return {label for file in files for label in pattern.findall(file.read_text("utf-8"))}
 
 
 def test_buttons_are_short() -> None:
     buttons, votes = _buttons(), ("Yes", "No", "Abstain", "Agree", "Stand aside", "Object")
     assert len(buttons) > 100
-    written = [(translate(text, each), 40) for text in buttons for each in TRANSLATED]
-    written += [(translate(text, each), 24) for text in votes for each in TRANSLATED]
-    assert [text for text, most in written if len(text) > most] == []
+    written = [(translate(text, language), 40) for text in buttons for language in TRANSLATED]
+    written += [(translate(text, language), 24) for text in votes for language in TRANSLATED]
+    assert [text for text, max_length in written if len(text) > max_length] == []
 
 
 def test_parameters_have_names_of_their_own(language: str) -> None:
-    """Discord lists them by language, and people type them: `clôture:vendredi`."""
+    """Discord lists parameters by language, and people type them, as in `clôture:vendredi`."""
     for feature in FEATURES:
         for handles in feature.commands:
             params = [param.name for param in get_signature(handles.command).params if not param.kind.hidden]
-            ours = [translate(f"{name}:", language).removesuffix(":") for name in params]
-            assert all(re.fullmatch(r"[^\W\d]{1,32}", name) and name == name.lower() for name in ours), ours
-            assert len({*ours}) == len(ours), (handles.command.path, ours)
-            both = [own for name, own in zip(params, ours, strict=True) if own in {*params} - {name}]
-            assert not both, f"{handles.command.path}: {both} are English names of others"
+            translated = [translate(f"{name}:", language).removesuffix(":") for name in params]
+            assert all(
+                re.fullmatch(r"[^\W\d]{1,32}", name) and name == name.lower() for name in translated
+            ), translated
+            assert len({*translated}) == len(translated), (handles.command.path, translated)
+            collisions = [
+                own for name, own in zip(params, translated, strict=True) if own in {*params} - {name}
+            ]
+            assert not collisions, f"{handles.command.path}: {collisions} are English names of others"
 
 
 def test_levels_are_typed_as_they_are_shown(language: str) -> None:
-    """Of a hum, and of the times of a meeting."""
+    """This covers hums and availability polls."""
     shown = [
         (method, mark(level))
         for method in (VotingMethod.HUM, VotingMethod.AVAILABILITY)
@@ -204,10 +208,10 @@ def test_levels_are_typed_as_they_are_shown(language: str) -> None:
             (method, translate(source_of(word), language, getattr(word, "context", "")))
             for method, word in shown
         ]
-        assert [typed for method, typed in written if not is_mark(method, typed)] == []
+        assert [text for method, text in written if not is_mark(method, text)] == []
 
 
-# The tool itself
+# The extraction tool
 
 
 def test_what_is_not_translated_is_listed_and_is_no_fault(
@@ -217,8 +221,8 @@ def test_what_is_not_translated_is_listed_and_is_no_fault(
     (tmp_path / "de" / FILE).write_text('msgid "Yes"\nmsgstr "Ja"\n\nmsgid "Details"\nmsgstr ""\n', "utf-8")
     for module in ("bot.i18n.catalog", "commands.locales.update"):
         monkeypatch.setattr(f"{module}.FOLDER", tmp_path)
-    lacking = missing.untranslated(("de",))
-    assert (lacking["Details",], ("Yes",) in lacking) == (["de"], False)
+    untranslated = missing.untranslated(("de",))
+    assert (untranslated["Details",], ("Yes",) in untranslated) == (["de"], False)
     missing.main()
     assert "not translated (de): " in capsys.readouterr().out
 

@@ -21,19 +21,18 @@ DOCKERFILE = ROOT / "Dockerfile"
 UNIT = ROOT / "docs" / "deploy" / "convenor.service"
 NAME = "convenor-test"
 LONGEST = 540
-"""Seconds for one step of a container. The first one fetches its base, and installs all packages."""
+"""Timeout for one container command. The first one pulls the base image and installs all packages."""
 PATIENCE = 60
-"""Seconds for Convenor to start."""
 
 MAIL = {
     "CONVENOR_SMTP_URL": "smtp://127.0.0.1:9",
     "CONVENOR_MAIL_FROM": "bot@example.org",
     "CONVENOR_SECRET_KEY": "k" * 32,
 }
-"""Without a platform only the playground would open."""
+"""Settings for one platform. Without any, only the playground would start."""
 
 Run = Callable[[Sequence[str]], int]
-"""Runs a command where Convenor runs; gives its exit code."""
+"""A function that runs a command in Convenor's environment and returns its exit code."""
 
 
 def steps(kind: str) -> list[str]:
@@ -41,17 +40,17 @@ def steps(kind: str) -> list[str]:
 
 
 def listed(kind: str) -> list[str]:
-    """The words of a step that is written as a list."""
+    """Return the arguments of a Dockerfile instruction that is written as a JSON array."""
     return list(map(str, json.loads(steps(kind)[0].removeprefix("CMD "))))
 
 
 def code(*words: str | Path) -> int:
-    """What a command returns. What it says is shown if the test fails."""
+    """Run a command and return its exit code. Its output is shown if the test fails."""
     return subprocess.run(words, cwd=ROOT, timeout=LONGEST, check=False).returncode
 
 
 def engine() -> str:
-    """What can run containers here. Both take the same words. Skips the test where neither works."""
+    """Return "docker" or "podman", or skip the test if neither works."""
     base = steps("FROM")[0]
     for name in ("docker", "podman"):
         if shutil.which(name) and code(name, "run", "--rm", base, "python", "--version") == 0:
@@ -60,11 +59,11 @@ def engine() -> str:
 
 
 def answers(run: Run) -> None:
-    """It says that it lives, and finds nothing wrong with itself."""
-    ends = time.monotonic() + PATIENCE
+    """Wait for the health check to pass, then assert that `convenor check` succeeds."""
+    deadline = time.monotonic() + PATIENCE
     while run(listed("HEALTHCHECK")) != 0:
-        assert time.monotonic() < ends, "it does not answer"
-        time.sleep(0.5)  # Each look is a program that starts.
+        assert time.monotonic() < deadline, "it does not answer"
+        time.sleep(0.5)  # Each health check starts a process.
     assert run([*listed("ENTRYPOINT"), "check"]) == 0
 
 
@@ -74,7 +73,7 @@ def test_the_container_starts() -> None:
     assert code(name, "build", "--tag", NAME, ".") == 0
     assert code(name, "run", "--detach", "--name", NAME, NAME) == 0
     try:
-        answers(lambda words: code(name, "exec", NAME, *words))
+        answers(lambda args: code(name, "exec", NAME, *args))
     finally:
         code(name, "rm", "--force", NAME)
 
@@ -82,46 +81,50 @@ def test_the_container_starts() -> None:
 def test_the_build_context_has_only_what_the_dockerfile_copies() -> None:
     rules = re.findall(r"^[^#\n].*", (ROOT / ".dockerignore").read_text("utf-8"), re.MULTILINE)
     assert rules[0] == "*"
-    assert {rule[1:] for rule in rules if rule.startswith("!")} == {step.split()[0] for step in steps("COPY")}
+    assert {rule[1:] for rule in rules if rule.startswith("!")} == {
+        instruction.split()[0] for instruction in steps("COPY")
+    }
 
 
 @pytest.mark.slow
 def test_the_container_has_all_that_convenor_needs(tmp_path: Path) -> None:
-    """Its steps without a container: its files alone, its settings and its command. The packages are those of the
-    tests, which come from the same lock."""
+    """Follow the Dockerfile without a container, using only its files, environment and command.
+
+    The packages are those of the test environment, which come from the same lock file.
+    """
     program, data, port = tmp_path / "convenor", tmp_path / "data", str(free_port())
     data.mkdir()
     program.mkdir()
-    for step in steps("COPY"):
-        source, target = step.split()
+    for instruction in steps("COPY"):
+        source, target = instruction.split()
         copy = shutil.copytree if (ROOT / source).is_dir() else shutil.copy
         copy(ROOT / source, program / target)
-    given = dict(each.split("=") for each in steps("ENV")[0].split())
-    given = {name: value.replace("/convenor", str(program)) for name, value in given.items()}
+    variables = dict(pair.split("=") for pair in steps("ENV")[0].split())
+    variables = {name: value.replace("/convenor", str(program)) for name, value in variables.items()}
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-    env = environment(data, **given, PATH=path, CONVENOR_WEB_PORT=port)
+    env = environment(data, **variables, PATH=path, CONVENOR_WEB_PORT=port)
 
-    def here(words: Sequence[str]) -> list[str]:
-        return [word.replace("8321", port) for word in words]
+    def with_port(args: Sequence[str]) -> list[str]:
+        return [word.replace("8321", port) for word in args]
 
-    command = here(listed("ENTRYPOINT") + listed("CMD"))
+    command = with_port(listed("ENTRYPOINT") + listed("CMD"))
     with subprocess.Popen(command, cwd=data, env=env, stdout=subprocess.PIPE, text=True) as process:
         try:
-            assert any("http://" in line for line in process.stdout or ())  # It answers from then on.
-            answers(lambda words: subprocess.run(here(words), cwd=data, env=env, check=False).returncode)
+            assert any("http://" in line for line in process.stdout or ())  # The server is now listening.
+            answers(lambda args: subprocess.run(with_port(args), cwd=data, env=env, check=False).returncode)
         finally:
             process.terminate()
 
 
 def test_it_writes_only_into_its_data_folder(tmp_path: Path) -> None:
-    """So all else can be read-only, as docs/deploy has it."""
+    """Everything else can then be read-only, as in docs/deploy."""
     folders = {name: tmp_path / name for name in ("HOME", "TMPDIR", "data")}
     for folder in folders.values():
         folder.mkdir()
     port = str(free_port())
     env = MAIL | {name: str(folders[name]) for name in ("HOME", "TMPDIR")} | {"CONVENOR_WEB_PORT": port}
     with piped("run", folder=folders["data"], terminal=None, **env) as running:
-        assert any("http://" in line for line in running.stdout)  # It answers from then on.
+        assert any("http://" in line for line in running.stdout)  # The server is now listening.
         assert code(*(word.replace("8321", port) for word in listed("HEALTHCHECK"))) == 0
         running.process.terminate()
         running.process.finish(PATIENCE)
@@ -133,12 +136,12 @@ def test_systemd_can_end_it(tmp_path: Path) -> None:
     unit = ConfigParser(interpolation=None)
     unit.read(UNIT)
     service = unit["Service"]
-    program, *words = service["ExecStart"].split()
+    program, *args = service["ExecStart"].split()
     assert program == "/srv/convenor/.venv/bin/convenor"
     assert service["WorkingDirectory"] == f"/var/lib/{service['StateDirectory']}", "all else is read-only"
     assert (service["ProtectSystem"], "ReadWritePaths" in service) == ("strict", False)
-    with piped(*words, folder=tmp_path, CONVENOR_WEB_PORT=str(free_port())) as running:
-        assert any("http://" in line for line in running.stdout)  # It answers from then on.
+    with piped(*args, folder=tmp_path, CONVENOR_WEB_PORT=str(free_port())) as running:
+        assert any("http://" in line for line in running.stdout)  # The server is now listening.
         running.process.terminate()
         assert running.process.finish(PATIENCE) == int(service["SuccessExitStatus"])
 

@@ -1,12 +1,12 @@
-"""The documentation is run: what it shows happens, what it names exists.
+"""The documentation is executable: its examples are run, and the names it uses must exist.
 
-- ```play blocks are played; the blocks of a file are one conversation, until one begins with `# fresh`.
-  Every step has to be accepted, unless the next line is `# refused: CODE`.
-- ```console blocks are typed into `convenor console`, all of a file in one session.
-- ```text blocks show what the run block before them prints, however the lines are broken; `…` on a line
-  of its own stands for what is left out.
-- ```transcript blocks are both at once: lines at the margin are played, and indented lines are excerpts of the replies.
-- Commands, subcommands, Make targets, environment variables and links have to exist.
+- ```play blocks are played. The blocks of a file form one conversation, until one begins with `# fresh`.
+  Every step must be accepted, unless the next line is `# refused: CODE`.
+- ```console blocks are typed into `convenor console`, in one session for each file.
+- ```text blocks show the output of the preceding block, ignoring line breaks. `…` on a line of its own
+  marks an omission.
+- ```transcript blocks combine both: unindented lines are played, and indented lines are excerpts of replies.
+- Commands, subcommands, Make targets, environment variables and links must exist.
 """
 
 from __future__ import annotations
@@ -62,9 +62,9 @@ _LINK = re.compile(r'!?\[[^\]]*\]\(([^)\s]+)\)|src(?:set)?="([^"]+)"')
 _REFUSED = re.compile(r"# refused: (\w+)")
 RUN = ("play", "console")
 TERMINAL = ("as", "in", "time", "quit", "wg")
-"""Words that only a terminal knows, and the root that may stand before all others."""
+"""Commands that only the console has, and the root command that may precede any other."""
 FOR_TESTS = (ALL_ON_POSTGRES, REQUIRE_POSTGRES, "CONVENOR_CONTRACTS")
-"""Variables that the tests read."""
+"""Environment variables that only the tests read."""
 
 
 def name_of(document: Path) -> str:
@@ -79,7 +79,7 @@ each_document = each_row("document", DOCUMENTS)
 
 @frozen
 class Block:
-    """A fenced block. `line` is where its content begins."""
+    """A fenced code block. `line` is the number of its first line of content."""
 
     kind: str
     text: str
@@ -90,7 +90,7 @@ class Block:
 def blocks(document: Path) -> list[Block]:
     text = document.read_text(encoding="utf-8")
     fenced = (
-        Block(found[1], found[2], text.count("\n", 0, found.start(2)) + 1) for found in _FENCE.finditer(text)
+        Block(match[1], match[2], text.count("\n", 0, match.start(2)) + 1) for match in _FENCE.finditer(text)
     )
     return [
         part
@@ -115,16 +115,16 @@ def with_blocks(kind: str) -> list[Path]:
 
 
 def conversations(document: Path) -> Iterator[list[Block]]:
-    """The played blocks of a document, with what they show."""
-    together: list[Block] = []
+    """Yield each conversation of a document: its `play` blocks and their expected output."""
+    conversation: list[Block] = []
     for block in blocks(document):
-        if block.kind == "play" and block.text.startswith("# fresh") and together:
-            yield together
-            together = []
+        if block.kind == "play" and block.text.startswith("# fresh") and conversation:
+            yield conversation
+            conversation = []
         if block.kind in ("play", "text"):
-            together.append(block)
-    if any(block.kind == "play" for block in together):
-        yield together
+            conversation.append(block)
+    if any(block.kind == "play" for block in conversation):
+        yield conversation
 
 
 def squeezed(text: str) -> str:
@@ -132,14 +132,14 @@ def squeezed(text: str) -> str:
 
 
 def shows(printed: str, block: Block, document: Path) -> None:
-    """What stands in a text block was printed, in this order."""
+    """Assert that the excerpts in a `text` block occur in the output, in order."""
     rest = squeezed(printed)
     for piece in re.split(r"^ *… *$", block.text, flags=re.MULTILINE):
-        wanted = squeezed(piece)
-        assert wanted, f"{name_of(document)}:{block.line} leaves out what nothing stands beside"
-        _, found, rest = rest.partition(wanted)
-        assert found == wanted, (
-            f"{name_of(document)}:{block.line} shows\n{wanted}\nand it prints\n{squeezed(printed)}"
+        expected = squeezed(piece)
+        assert expected, f"{name_of(document)}:{block.line} leaves out what nothing stands beside"
+        _, found, rest = rest.partition(expected)
+        assert found == expected, (
+            f"{name_of(document)}:{block.line} shows\n{expected}\nand it prints\n{squeezed(printed)}"
         )
 
 
@@ -161,17 +161,17 @@ async def test_conversations_happen_as_they_are_shown(document: Path, kept_file:
 
 
 async def played(stage: Simulation, block: Block, document: Path) -> str:
-    """What a block prints."""
+    """Play a block and return its output."""
     printed: list[str] = []
     step: StepResult | None = None
     expected: str | None = None
-    for number, written in enumerate([*block.text.split("\n"), "# end"], block.line):
-        if refused := _REFUSED.fullmatch(written):
+    for number, raw_line in enumerate([*block.text.split("\n"), "# end"], block.line):
+        if refused := _REFUSED.fullmatch(raw_line):
             expected = refused[1]
             continue
-        lines, faults = parse_script(written)
-        assert not faults, f"{name_of(document)}:{number}: {faults[0][1]}"
-        if not lines and written != "# end":
+        lines, errors = parse_script(raw_line)
+        assert not errors, f"{name_of(document)}:{number}: {errors[0][1]}"
+        if not lines and raw_line != "# end":
             continue
         if step is not None:
             code = step.code.value if step.code else None
@@ -196,42 +196,42 @@ def test_text_is_what_something_printed(document: Path) -> None:
 
 @pytest.mark.parametrize("document", with_blocks("console"), ids=name_of)
 def test_the_terminal_answers_as_it_is_shown(document: Path, tmp_path: Path) -> None:
-    wanted = [block for block in blocks(document) if block.kind in (*RUN, "text")]
-    typed = "".join(block.text for block in wanted if block.kind == "console")
-    ran = convenor("console", "--database", f"sqlite:///{tmp_path}/c.db", typed=typed, folder=tmp_path)
-    assert ran.returncode == 0, ran.stderr
-    assert not ran.stderr
+    expected = [block for block in blocks(document) if block.kind in (*RUN, "text")]
+    stdin = "".join(block.text for block in expected if block.kind == "console")
+    result = convenor("console", "--database", f"sqlite:///{tmp_path}/c.db", typed=stdin, folder=tmp_path)
+    assert result.returncode == 0, result.stderr
+    assert not result.stderr
     for refused in ("Nothing was changed", "You typed:", "is needed", "in sight", "with a slash"):
-        assert refused not in ran.stdout, ran.stdout
+        assert refused not in result.stdout, result.stdout
     kind = ""
-    for block in wanted:
+    for block in expected:
         if block.kind != "text":
             kind = block.kind
         elif kind == "console":
-            shows(ran.stdout, block, document)
+            shows(result.stdout, block, document)
 
 
 # Names
 
 
 def test_the_table_of_commands_is_up_to_date() -> None:
-    kept = PAGE.read_text(encoding="utf-8")
-    assert kept == page(), "to write the page: .venv/bin/python -m docs.commands"
+    committed = PAGE.read_text(encoding="utf-8")
+    assert committed == page(), "to write the page: .venv/bin/python -m docs.commands"
 
 
 def test_the_link_that_makes_the_app_in_slack_is_up_to_date() -> None:
-    (kept,) = LINK.findall(SLACK.read_text(encoding="utf-8"))
-    assert kept == f"[new-app]: {new_app()}", "to write it: .venv/bin/python -m docs.commands"
-    made = json.loads(unquote(kept.partition("manifest_json=")[2]))
-    assert made["settings"]["socket_mode_enabled"]
+    (committed,) = LINK.findall(SLACK.read_text(encoding="utf-8"))
+    assert committed == f"[new-app]: {new_app()}", "to write it: .venv/bin/python -m docs.commands"
+    manifest = json.loads(unquote(committed.partition("manifest_json=")[2]))
+    assert manifest["settings"]["socket_mode_enabled"]
 
 
 ELSEWHERE = {"/wg", "/invite @Convenor", "/healthz", "/readyz", "/metrics", "/slack"}
-"""The root of all commands, one of Slack's own, and what the HTTP server answers."""
+"""The root command, one of Slack's own commands, and HTTP paths."""
 
 
 def code(document: Path) -> Iterator[str]:
-    """What stands in the text as code, and the lines to be typed into a shell."""
+    """Yield a document's inline code and the lines of its shell blocks."""
     yield from _CODE.findall(prose(document))
     for block in blocks(document):
         if block.kind == "sh":
@@ -284,11 +284,11 @@ def test_subcommands_and_targets_that_are_named_exist(document: Path) -> None:
 
 
 def can_be_read(words: list[str]) -> bool:
-    """Whether the program knows such a command with such options."""
+    """Return whether the `convenor` program accepts these arguments."""
     try:
         arguments.read(words)
-    except SystemExit as ended:
-        return ended.code == 0
+    except SystemExit as error:
+        return error.code == 0
     return True
 
 
@@ -319,14 +319,13 @@ def test_links_lead_somewhere(document: Path) -> None:
     for link in map("".join, _LINK.findall(prose(document))):
         if link.startswith(("https://", "http://")):
             continue
-        path, _, place = link.partition("#")
+        path, _, anchor = link.partition("#")
         target = (document.parent / path).resolve() if path else document
         assert target.exists(), f"{name_of(document)} links to {link}"
-        assert not place or place in places(target), f"{name_of(document)} links to {link}"
+        assert not anchor or anchor in places(target), f"{name_of(document)} links to {link}"
 
 
 def test_every_page_and_picture_is_linked() -> None:
-    """What nobody links to, nobody finds."""
     texts = {document: prose(document) for document in DOCUMENTS}
     linked = {
         (document.parent / "".join(link).partition("#")[0]).resolve()
@@ -340,25 +339,24 @@ def test_every_page_and_picture_is_linked() -> None:
 
 
 MOST_WORDS = 25
-"""In one sentence."""
 _SENTENCE = re.compile(r"(?<=[.!?:;])[\"”’)*]*\s+|\n\n|\n *[-|#0-9]|\|")
 
 
 @each_document
 def test_sentences_are_short_and_plain(document: Path) -> None:
-    """As in the product: nobody should have to read one twice. Quotations of published rules may be longer."""
+    """The limit is the same as for messages. Charters are exempt, because they quote published rules."""
     if document.parent.name == "charters":
         return
-    twisted = [
+    too_long = [
         sentence
         for sentence in _SENTENCE.split(_CODE.sub("code", prose(document)))
         if len(re.findall(r"[^\s–—·]+", sentence)) > MOST_WORDS
     ]
-    assert twisted == [], name_of(document)
+    assert too_long == [], name_of(document)
 
 
 def places(document: Path) -> set[str]:
-    """The anchors of the headings of a document."""
+    """Return the anchors of a document's headings."""
     headings = re.findall(r"^#+ (.*)$", prose(document), re.MULTILINE)
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
@@ -388,7 +386,7 @@ _AFTER_THE_RECIPE = (
 
 @pytest.mark.slow
 def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
-    """What CONTRIBUTING.md says, done in a copy of the project."""
+    """Follow CONTRIBUTING.md in a copy of the project."""
     for folder in ("bot", "adapters", "commands", "storage", "tests"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
@@ -402,7 +400,7 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
     features = tmp_path / "commands" / "__init__.py"
     listed = features.read_text(encoding="utf-8").replace("digests, polls,", "digests, note, polls,")
     features.write_text(listed.replace("    polls.feature,\n", "    polls.feature,\n    note.feature,\n"))
-    ran = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-P", "-c", _MADE, *_AFTER_THE_RECIPE],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": ""},
@@ -410,5 +408,5 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
         text=True,
         check=False,
     )
-    assert ran.returncode == 0, ran.stdout + ran.stderr
-    assert "5 passed" in ran.stdout
+    assert result.returncode == 0, result.stdout + result.stderr
+    assert "5 passed" in result.stdout

@@ -1,4 +1,4 @@
-"""The book itself, and that the test would notice: a word too much, another order, another button."""
+"""The comparison with expected views detects extra words and reordered or changed buttons."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The package of docs/guides/extending.md is installed as it stands there, and used."""
+"""Plugins: the example package in docs/guides/extending.md works, and invalid packages are rejected."""
 
 from __future__ import annotations
 
@@ -24,15 +24,15 @@ _FILE = re.compile(r"^\*\*`([\w/.]+)`\*\*\n\n```\w+\n(.*?)^```$", re.DOTALL | re
 
 
 def install(folder: Path, points: dict[str, dict[str, str]]) -> None:
-    """Writes what pip leaves for Python to find entry points."""
-    about = folder / "convenor_pager-1.0.dist-info"
-    about.mkdir()
-    (about / "METADATA").write_text("Metadata-Version: 2.1\nName: convenor-pager\nVersion: 1.0\n")
+    """Write the package metadata from which Python discovers entry points, as pip would."""
+    dist_info = folder / "convenor_pager-1.0.dist-info"
+    dist_info.mkdir()
+    (dist_info / "METADATA").write_text("Metadata-Version: 2.1\nName: convenor-pager\nVersion: 1.0\n")
     groups = (
         f"[{group}]\n" + "".join(f"{name} = {value}\n" for name, value in named.items())
         for group, named in points.items()
     )
-    (about / "entry_points.txt").write_text("".join(groups))
+    (dist_info / "entry_points.txt").write_text("".join(groups))
 
 
 def posts(folder: Path) -> str:
@@ -60,30 +60,30 @@ async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
     try:
         async with aiohttp.ClientSession(f"http://127.0.0.1:{port}") as web, asyncio.timeout(120):
 
-            async def types(user: str, text: str, token: str = "secret") -> str:
+            async def send_line(user: str, text: str, token: str = "secret") -> str:
                 line = {"id": next(ids), "user": user, "room": "tea", "text": text}
                 while program.returncode is None:
                     try:
-                        answer = await web.post("/pager/lines", json=line, headers={"Authorization": token})
+                        response = await web.post("/pager/lines", json=line, headers={"Authorization": token})
                     except aiohttp.ClientConnectionError:
                         await asyncio.sleep(0.05)  # It is still starting.
                         continue
-                    if answer.status in (200, 401):
-                        return await answer.text() or str(answer.status)
+                    if response.status in (200, 401):
+                        return await response.text() or str(response.status)
                 raise AssertionError("Convenor has ended")
 
-            assert await types("eve", "/help", token="guessed") == "401"
-            assert "Tea is ready" in await types("ana", '/group create "Tea"')
-            await types("ana", "/join government")
-            assert "Thanked" not in await types("eve", "/thanks"), "eve is no member"
-            assert await types("ana", "/thanks") == "Thanked 1 time."
-            assert "thanks that you gave" in (await types("ana", "/privacy export")).lower()
-            await types("ana", '/poll "Green tea?"')
+            assert await send_line("eve", "/help", token="guessed") == "401"
+            assert "Tea is ready" in await send_line("ana", '/group create "Tea"')
+            await send_line("ana", "/join government")
+            assert "Thanked" not in await send_line("eve", "/thanks"), "eve is no member"
+            assert await send_line("ana", "/thanks") == "Thanked 1 time."
+            assert "thanks that you gave" in (await send_line("ana", "/privacy export")).lower()
+            await send_line("ana", '/poll "Green tea?"')
             while "Green tea?" not in posts(tmp_path):
                 assert program.returncode is None
                 await asyncio.sleep(0.05)
-            assert "Green tea?" in await types("ana", "/inbox")
-            assert "You voted" in await types("ana", "/vote P-1 yes")
+            assert "Green tea?" in await send_line("ana", "/inbox")
+            assert "You voted" in await send_line("ana", "/vote P-1 yes")
     finally:
         if program.returncode is None:
             program.terminate()
@@ -92,7 +92,7 @@ async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
 
 
 @pytest.mark.parametrize(
-    ("value", "why"),
+    ("value", "message"),
     [
         ("no_such_module:feature", "cannot be loaded"),
         ("json:loads", "is no Feature"),
@@ -100,11 +100,11 @@ async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
     ],
 )
 def test_a_package_that_cannot_be_used_is_named(
-    value: str, why: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    value: str, message: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     install(tmp_path, {plugins.FEATURES: {"odd": value}})
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
-    with pytest.raises(SettingsError, match=f"The package convenor-pager cannot be used: .*{why}"):
+    with pytest.raises(SettingsError, match=f"The package convenor-pager cannot be used: .*{message}"):
         plugins.all_features.__wrapped__()
 
 

@@ -1,4 +1,4 @@
-"""`make setup` works in a small project with a package index of its own: no network is needed."""
+"""`make setup` and the lock files, tested offline in a small project with its own package index."""
 
 from __future__ import annotations
 
@@ -24,22 +24,22 @@ LOCKS = ("requirements.txt", "requirements-dev.txt")
 
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
-    """A project whose locks name uv alone, in a folder with a blank in its name."""
+    """A project whose lock files list only uv, in a directory with a space in its name."""
     project = tmp_path / "our project"
     for package in ("bot", "adapters", "commands", "storage"):
         (project / package).mkdir(parents=True)
     (project / "bot" / "__main__.py").write_text("import storage, sys; print('Hello', *sys.argv[1:])")
     shutil.copy(ROOT / "Makefile", project)
     wheel = tmp_path / "uv-1-py3-none-any.whl"
-    with zipfile.ZipFile(wheel, "w") as packed:
+    with zipfile.ZipFile(wheel, "w") as archive:
         script = zipfile.ZipInfo("uv-1.data/scripts/uv")
         script.external_attr = UV.stat().st_mode << 16
-        packed.writestr(script, f'#!/bin/sh\nexec "{UV}" "$@"\n')  # uv itself has 40 MB.
-        packed.writestr("uv-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: uv\nVersion: 1\n")
-        packed.writestr(
+        archive.writestr(script, f'#!/bin/sh\nexec "{UV}" "$@"\n')  # uv itself has 40 MB.
+        archive.writestr("uv-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: uv\nVersion: 1\n")
+        archive.writestr(
             "uv-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
         )
-        packed.writestr("uv-1.dist-info/RECORD", "")
+        archive.writestr("uv-1.dist-info/RECORD", "")
     for lock in LOCKS:
         digest = hashlib.sha256(wheel.read_bytes()).hexdigest()
         (project / lock).write_text(f"uv==1 \\\n    --hash=sha256:{digest}\n")
@@ -47,7 +47,7 @@ def project(tmp_path: Path) -> Path:
 
 
 def python_with_pip(folder: Path) -> Path:
-    """Our Python. A new environment gets a link to our pip: unpacking and compiling one takes Python five seconds."""
+    """Write a Python wrapper that links our pip into new environments, saving five seconds each."""
     python, pip = folder / "python-with-pip", Path(sysconfig.get_path("purelib"), "pip")
     python.write_text(f"""#!/bin/sh
         [ "$*" = "-m venv --clear .venv" ] || exec "{sys.executable}" "$@"
@@ -58,13 +58,15 @@ def python_with_pip(folder: Path) -> Path:
 
 
 def make(project: Path, *words: str) -> subprocess.CompletedProcess[str]:
-    """Run make there. The only package is the wheel beside the project."""
-    kept = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "PIP_", "UV_"))}
+    """Run make in the project. The only available package is the wheel beside it."""
+    inherited = {
+        name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "PIP_", "UV_"))
+    }
     offline = {"PIP_CONFIG_FILE": os.devnull, "PIP_NO_INDEX": "1", "UV_OFFLINE": "1"}
     return subprocess.run(
         ["make", f"PYTHON={python_with_pip(project.parent)}", *words],
         cwd=project,
-        env=kept | offline | {"PIP_FIND_LINKS": str(project.parent)},
+        env=inherited | offline | {"PIP_FIND_LINKS": str(project.parent)},
         capture_output=True,
         text=True,
         check=False,
@@ -76,13 +78,13 @@ def would_set_up(project: Path, *words: str) -> bool:
 
 
 def test_it_is_set_up_once(project: Path, tmp_path: Path) -> None:
-    in_the_way = project / ".venv"
-    in_the_way.touch()
+    obstacle = project / ".venv"
+    obstacle.touch()
     failed = make(project, "setup")
     assert failed.returncode
     assert "The set-up did not finish" in failed.stderr
 
-    in_the_way.unlink()
+    obstacle.unlink()
     repaired = make(project, "setup")
     assert repaired.returncode == 0, repaired.stderr
     convenor = project / ".venv" / "bin" / "convenor"
@@ -105,19 +107,19 @@ def test_a_python_that_is_too_old_or_missing_is_told(
         pretend = f"import sys; sys.version_info = ({version}); exec(sys.argv[2])"
         python.write_text(f"#!/bin/sh\nexec '{sys.executable}' -c '{pretend}' \"$@\"\n")
         python.chmod(0o755)
-    refused = make(project, "run", f"PYTHON={python}")
-    assert refused.returncode
-    assert refused.stderr.startswith("Convenor needs Python 3.11 or newer")
+    result = make(project, "run", f"PYTHON={python}")
+    assert result.returncode
+    assert result.stderr.startswith("Convenor needs Python 3.11 or newer")
     assert not (project / ".venv").exists()
 
 
 def locked(lock: str) -> dict[str, str]:
-    """The version of each package in a lock file."""
+    """Return the version of each package in a lock file."""
     return dict(re.findall(r"^([\w.-]+)==(\S+)", (ROOT / lock).read_text(), re.MULTILINE))
 
 
 def names(dependencies: list[str]) -> set[str]:
-    return {canonicalize_name(Requirement(each).name) for each in dependencies}
+    return {canonicalize_name(Requirement(dependency).name) for dependency in dependencies}
 
 
 def test_the_locks_were_made_after_the_last_change_of_the_dependencies() -> None:

@@ -1,4 +1,4 @@
-"""The source tree itself: who imports whom, where things stand, and that what is declared holds together."""
+"""Static checks of the source tree: imports, layout, docstrings, texts and command declarations."""
 
 from __future__ import annotations
 
@@ -44,20 +44,20 @@ ROOT = Path(__file__).parents[2]
 PRODUCT = ("bot", "adapters", "commands", "storage")
 REGISTRY = Registry(FEATURES)
 ENGINE: Engine[UnitOfWork] = Engine(REGISTRY, None, SystemClock(), generate_key)  # type: ignore[arg-type]
-"""Reading needs no store."""
+"""Parsing does not need a store."""
 Node = TypeVar("Node", bound=ast.AST)
 
 
 @frozen
 class Source:
-    """One file of the product."""
+    """A parsed product module."""
 
     path: Path
     name: str
     text: str
     tree: ast.Module
     by_kind: Mapping[type[ast.AST], Sequence[Any]]
-    """All nodes of the tree."""
+    """All nodes of the tree, by type."""
 
     @property
     def module(self) -> str:
@@ -70,7 +70,7 @@ class Source:
         return self.by_kind.get(kind, ())
 
     def calls(self, *names: str) -> Iterator[ast.Call]:
-        """Calls of functions, methods or classes with one of these names."""
+        """Yield the calls of functions, methods or classes with one of these names."""
         for node in self.nodes(ast.Call):
             called = node.func
             if (called.attr if isinstance(called, ast.Attribute) else getattr(called, "id", "")) in names:
@@ -79,10 +79,10 @@ class Source:
 
 @cache
 def sources() -> tuple[Source, ...]:
-    found = [path for top in PRODUCT for path in sorted((ROOT / top).rglob("*.py"))]
+    paths = [path for top in PRODUCT for path in sorted((ROOT / top).rglob("*.py"))]
     # Python 3.11's parser fails if a finalizer formats a traceback while it runs, so run pending finalizers first.
     gc.collect()
-    return tuple(map(_read, found))
+    return tuple(map(_read, paths))
 
 
 def _read(path: Path) -> Source:
@@ -104,17 +104,17 @@ def test_the_house_is_found() -> None:
     assert {source.name.partition("/")[0] for source in sources()} == set(PRODUCT)
 
 
-# Who may import whom. More about it: the contracts in pyproject.toml, which `make check` looks at
+# Imports. `make check` also checks the contracts in pyproject.toml.
 
 
 def imported(source: Source) -> set[str]:
-    whole = {alias.name for node in source.nodes(ast.Import) for alias in node.names}
-    return whole | {node.module or "" for node in source.nodes(ast.ImportFrom)}
+    modules = {alias.name for node in source.nodes(ast.Import) for alias in node.names}
+    return modules | {node.module or "" for node in source.nodes(ast.ImportFrom)}
 
 
 @cache
 def imports() -> dict[str, set[str]]:
-    """For each of our modules, those of ours that it imports."""
+    """Map each product module to the product modules that it imports."""
     known = {source.module: source for source in sources()}
     graph: dict[str, set[str]] = {}
     for module, source in known.items():
@@ -126,18 +126,18 @@ def imports() -> dict[str, set[str]]:
 
 
 def test_no_circle_of_imports() -> None:
-    """Not even for types, or inside functions.
+    """This includes imports for type checking and imports inside functions.
 
     The one exception is inherent: a context holds the registry, whose functions take a context.
     """
     graph = dict(imports())
     for module in ("bot.framework.context", "bot.framework.summaries"):
         graph[module] = graph[module] - {"bot.framework.registry"}  # Imported under TYPE_CHECKING only.
-    TopologicalSorter(graph).prepare()  # raises CycleError, which names the circle
+    TopologicalSorter(graph).prepare()  # Raises CycleError, which names the cycle.
 
 
 def test_rules_and_views_are_pure() -> None:
-    """Values in, values out. They may know the values that storage gives, and nothing else of it."""
+    """They may import value types from storage, but nothing else."""
     pure = [source for source in under("commands/") if re.search(r"/(rules|views|tally)\b", source.name)]
     assert len(pure) > 8
     for source in pure:
@@ -152,21 +152,23 @@ def test_rules_and_views_are_pure() -> None:
 
 def test_starting_imports_nothing_heavy() -> None:
     code = "import bot.app.cli, sys; print(*sys.modules)"
-    ran = subprocess.run([sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True)
+    result = subprocess.run(
+        [sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True
+    )
     heavy = {"sqlalchemy", "sqlmodel", "alembic", "discord", "slack_bolt", "slack_sdk", "aiohttp", "psycopg"}
-    assert not heavy & set(ran.stdout.split())
+    assert not heavy & set(result.stdout.split())
 
 
-# Where things stand
+# Layout and docstrings
 
 
 def test_no_name_says_nothing() -> None:
-    empty = re.compile(r"(?i)managers?$|helpers?$|utils?$|^misc")
+    vague = re.compile(r"(?i)managers?$|helpers?$|utils?$|^misc")
     for source in sources():
-        assert not empty.search(source.path.stem), source.name
+        assert not vague.search(source.path.stem), source.name
         for kind in (ast.ClassDef, ast.FunctionDef, ast.AsyncFunctionDef):
             for node in source.by_kind.get(kind, ()):
-                assert not empty.search(node.name), f"{source.at(node)} {node.name}"
+                assert not vague.search(node.name), f"{source.at(node)} {node.name}"
 
 
 def test_every_module_says_what_it_is() -> None:
@@ -176,7 +178,7 @@ def test_every_module_says_what_it_is() -> None:
 
 
 def docstrings(source: Source) -> Iterator[tuple[ast.AST, str]]:
-    """Each with its place, on one line."""
+    """Yield each docstring's node and its text, joined into one line."""
     for node in source.nodes(ast.Expr):
         if isinstance(node.value, ast.Constant) and isinstance(node.value.value, str):
             yield node, " ".join(node.value.value.split())
@@ -190,26 +192,26 @@ _FILE = re.compile(r"\b(?:bot|adapters|commands|storage|tests|docs)/[\w/.-]+\.(?
 
 
 def test_docstrings_name_exceptions_that_can_be_raised_there() -> None:
-    """Such an exception is built in, or a module that is imported on the way raises, catches or defines it."""
+    """An exception must be built in, or be raised, caught or defined by a transitively imported module."""
     graph = imports()
     exceptions = {source.module: _exceptions(source) for source in sources()}
     anywhere = set().union(*exceptions.values())
     proper_names = {"Slack", "Discord", "PostgreSQL", "Ctrl"}
     wrong, named = [], 0
     for source in sources():
-        said = [(node, name) for node, text in docstrings(source) for name in _list_raised(text)]
-        if not said:
+        mentions = [(node, name) for node, text in docstrings(source) for name in _list_raised(text)]
+        if not mentions:
             continue
-        named += len(said)
-        reached, waiting = set[str](), [source.module]
-        while waiting:
-            reached.add(module := waiting.pop())
-            waiting += graph[module] - reached
+        named += len(mentions)
+        reached, pending = set[str](), [source.module]
+        while pending:
+            reached.add(module := pending.pop())
+            pending += graph[module] - reached
         known = set(dir(builtins)).union(proper_names, *(exceptions[module] for module in reached))
-        for node, name in said:
+        for node, name in mentions:
             if name not in known:
-                why = "which nothing here imports" if name in anywhere else "which is gone"
-                wrong.append(f"{source.at(node)} names {name}, {why}")
+                reason = "which nothing here imports" if name in anywhere else "which is gone"
+                wrong.append(f"{source.at(node)} names {name}, {reason}")
     assert not wrong, "\n".join(wrong)
     assert named > 100
 
@@ -236,31 +238,33 @@ def _exceptions(source: Source) -> set[str]:
 
 
 def test_docstrings_name_functions_and_files_that_are_there() -> None:
-    """Names such as `post_card`, `Feature.overview` and `outbox.post`. A plain word may be one that people type."""
+    """Only quoted names that look like code are checked, because a plain word may be user input."""
     words = set(dir(builtins))
     within: dict[str, set[str]] = defaultdict(set)
     for source in sources():
         own = {name for kind, nodes in source.by_kind.items() for name in _names(kind, nodes)}
         words |= own | {*source.module.split(".")}
         within[source.path.stem] |= own
-        for made in source.nodes(ast.ClassDef):
-            if not made.bases:
-                within[made.name] |= {name for each in ast.walk(made) for name in _names(type(each), [each])}
+        for class_def in source.nodes(ast.ClassDef):
+            if not class_def.bases:
+                within[class_def.name] |= {
+                    name for item in ast.walk(class_def) for name in _names(type(item), [item])
+                }
     wrong = []
     for source in sources():
         for node, text in docstrings(source):
-            gone = [path for path in _FILE.findall(text) if not (ROOT / path).exists()]
+            missing = [path for path in _FILE.findall(text) if not (ROOT / path).exists()]
             for name in filter(_CODE.search, _QUOTED.findall(text)):
                 owner, _, last = name.removesuffix(".py").rpartition(".")
                 first = owner.partition(".")[0]
                 if last not in within.get(owner, words) or (first[:1].isupper() and first not in words):
-                    gone.append(name)
-            wrong += [f"{source.at(node)} names {name}, which is gone" for name in gone]
+                    missing.append(name)
+            wrong += [f"{source.at(node)} names {name}, which is gone" for name in missing]
     assert not wrong, "\n".join(wrong)
 
 
 def _names(kind: type[ast.AST], nodes: Sequence[Any]) -> list[str]:
-    """What nodes of one kind are called, or the one word that each says."""
+    """List the identifiers in nodes of one type, or the words in strings that have no spaces."""
     if kind is ast.Constant:
         words = (node.value for node in nodes if isinstance(node.value, str) and " " not in node.value)
         return [name for word in words for name in word.split(".")]
@@ -293,7 +297,7 @@ def test_nothing_is_left_for_later() -> None:
 
 
 TRANSACTIONS = ("storage/db/store.py", "storage/db/database.py", "storage/migrations/")
-"""Where transactions begin and end: the store's; and a whole schema's, when there is no store yet."""
+"""Modules that may begin and end transactions: the store, and schema changes that run without one."""
 
 
 def test_transactions_begin_and_end_in_one_place() -> None:
@@ -314,7 +318,10 @@ BOUNDARIES = (
     "bot/jobs/member_sync.py",
     "storage/db/store.py",
 )
-"""A fault ends one request, timer, message or look, and nothing else. The store hands on what its threads meet."""
+"""Modules that may catch every exception, so that only one request, job, message or sync fails.
+
+The store passes on the exceptions of its threads.
+"""
 
 
 def test_nobody_else_swallows_everything() -> None:
@@ -341,11 +348,11 @@ def test_core_tables_and_sql_constants_stay_in_storage() -> None:
                 assert not constants, f"{source.at(node)} takes {constants} out of storage"
 
 
-# Words
+# Texts
 
 
 def test_every_text_can_be_translated_and_has_its_arguments() -> None:
-    """Babel finds literals only, and a placeholder without an argument is a fault when it is shown."""
+    """Babel extracts only literals, and a placeholder without an argument fails when it is rendered."""
     seen = 0
     for source in sources():
         for call in source.calls("Text", "Plural"):
@@ -355,48 +362,51 @@ def test_every_text_can_be_translated_and_has_its_arguments() -> None:
                 "bot/i18n/__init__.py",
                 "bot/rendering/reply_json.py",
             ):
-                continue  # where they are made, and read back
+                continue  # These modules construct and deserialise texts.
             if not literals and not call.keywords:
                 continue  # a pattern of `match`
             assert len(literals) == (1 if name == "Text" else 2), source.at(call)
             given = {keyword.arg for keyword in call.keywords} - {"context"}
             for literal in literals:
                 assert isinstance(literal, ast.Constant), f"{source.at(call)}: {name} needs a literal"
-                asked = {
+                placeholders = {
                     field for _, field, _, _ in Formatter().parse(str(literal.value)) if field is not None
                 }
-                assert None in given or asked <= given, f"{source.at(call)}: {asked - given} is not given"
+                assert None in given or placeholders <= given, (
+                    f"{source.at(call)}: {placeholders - given} is not given"
+                )
                 if name == "Text":
-                    assert None in given or asked == given, f"{source.at(call)}: {given - asked} is not used"
+                    assert None in given or placeholders == given, (
+                        f"{source.at(call)}: {given - placeholders} is not used"
+                    )
                 seen += 1
     assert seen > 300
 
 
 LONGEST = 25
-"""Words in one sentence."""
 _SENTENCE = re.compile(r"(?<=[.!?:])[\"”’)]*\s+|\n")
 
 
 def test_sentences_are_short_and_plain() -> None:
-    """People read them in a third language, on a phone."""
-    twisted = []
+    """Many users read messages on a phone and in a foreign language."""
+    too_long = []
     for source in sources():
         for call in source.calls("Text", "Plural"):
-            commands = {each.arg for each in call.keywords if _is_command(each.value)}
+            each_command = {item.arg for item in call.keywords if _is_command(item.value)}
             for literal in call.args:
                 if not isinstance(literal, ast.Constant) or not isinstance(literal.value, str):
                     continue
                 for sentence in _SENTENCE.split(literal.value):
                     subject = re.match(r"\{(\w+)\} \w", sentence)
                     if len(re.findall(r"[^\s–—·|>=]+", sentence)) > LONGEST or (
-                        subject and subject[1] in commands
+                        subject and subject[1] in each_command
                     ):
-                        twisted.append(f"{source.at(literal)}: {sentence}")
-    assert not twisted, "\n".join(twisted)
+                        too_long.append(f"{source.at(literal)}: {sentence}")
+    assert not too_long, "\n".join(too_long)
 
 
 def _is_command(value: ast.expr) -> bool:
-    """Whether this is something to type, as `Code("/help")`."""
+    """Return whether the expression is a command to type, such as `Code("/help")`."""
     return (
         isinstance(value, ast.Call)
         and ast.unparse(value.func) == "Code"
@@ -418,7 +428,7 @@ def test_shared_helpers_are_in_the_support_package() -> None:
 
 
 def test_nothing_names_where_it_was_made() -> None:
-    """No path of a workplace, no host of a package index: not even in the locks."""
+    """This includes the lock files."""
     places = [
         "/" + "work/",
         "/" + "root/",
@@ -435,24 +445,24 @@ def test_nothing_names_where_it_was_made() -> None:
 
 
 def own(pattern: str) -> Iterator[Path]:
-    """Files of ours below the top."""
+    """Yield the matching files in the project's subdirectories."""
     for top in (*PRODUCT, "tests", "docs", ".ci"):
         yield from (ROOT / top).rglob(pattern)
 
 
-# What is declared
+# Command declarations
 
-COMMANDS = [handles.command for handles in REGISTRY.commands.values()]
-commands = each_row("command", COMMANDS)
-typed = each_row("command", [command for command in COMMANDS if command.permission.of_people])
+COMMANDS = [handler.command for handler in REGISTRY.commands.values()]
+each_command = each_row("command", COMMANDS)
+each_user_command = each_row("command", [command for command in COMMANDS if command.permission.of_people])
 MOST_OPTIONS = 25
 LONGEST_ABOUT = 100
 """Discord's limits for a command."""
 LONGEST_TITLE, LONGEST_LABEL = 24, 45
-"""Of a window on Slack, and of its fields on Discord."""
+"""The limits for a modal's title on Slack and for its field labels on Discord."""
 
 
-@commands
+@each_command
 def test_a_command_fits_every_platform(command: type[Command]) -> None:
     assert re.fullmatch(r"[a-z]{1,32}( [a-z]{1,32}){0,2}", command.path)
     assert 0 < len(command.description.source) <= LONGEST_ABOUT
@@ -473,7 +483,7 @@ def test_a_command_fits_every_platform(command: type[Command]) -> None:
     assert set(command.form.fields) <= set(spec.by_name)
 
 
-@commands
+@each_command
 def test_the_words_of_a_window_fit_every_platform(command: type[Command]) -> None:
     for words in (command.title, command.form.submit):
         assert words is None or len(words.source) <= LONGEST_TITLE
@@ -483,14 +493,14 @@ def test_the_words_of_a_window_fit_every_platform(command: type[Command]) -> Non
         assert label is None or hint is None or len(hint.source) <= LONGEST_ABOUT
 
 
-@commands
+@each_command
 def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None:
-    """Rights are those of a seat: where there is no group the engine has nothing to check."""
+    """Permissions belong to a membership, so without a group the engine has nothing to check."""
     if command.scope in (Scope.MAYBE, Scope.NONE):
         assert command.permission is Permission.ANYONE or not command.permission.of_people
 
 
-@commands
+@each_command
 def test_a_platform_command_has_no_group_and_writes(command: type[Command]) -> None:
     if not command.permission.of_people:
         assert command.scope is Scope.NONE
@@ -504,62 +514,62 @@ def test_a_job_names_a_known_entity_and_is_no_command() -> None:
         assert job.run.__module__.endswith(".jobs"), job.kind
 
 
-@typed
+@each_user_command
 def test_the_example_of_a_command_works(command: type[Command]) -> None:
-    who = AccountRef("console", "local", "ana")
+    account = AccountRef("console", "local", "ana")
     for language in list_languages():
         line = sanitize(
             format_text(Text("{line}", line=Code(command.example)), UserLocale(language), PlainMarkup())
         )
         assert line.startswith("/"), "it has no example"
         with reading_in(language):
-            ready = ENGINE.parser.parse(
-                Request("1", who, sample_feature.channel(), RequestSource.LINE, line=line)
+            prepared = ENGINE.parser.parse(
+                Request("1", account, sample_feature.channel(), RequestSource.LINE, line=line)
             )
-        assert ready.signature.command is command, line
-        assert (ready.errors, ready.missing) == ((), ()), line
+        assert prepared.signature.command is command, line
+        assert (prepared.errors, prepared.missing) == ((), ()), line
 
 
 def test_a_command_of_several_words_names_its_feature() -> None:
     for feature in FEATURES:
-        for handles in feature.commands:
-            words = handles.command.path.split()  # "poll open", and "group charter show" of the charters
-            assert len(words) == 1 or feature.name in words[:2], handles.command.path
+        for handler in feature.commands:
+            words = handler.command.path.split()  # "poll open", and "group charter show" of the charters
+            assert len(words) == 1 or feature.name in words[:2], handler.command.path
 
 
-# What is named in one place and stands in another
+# Cross-references
 
 
 def known(source: Source, call: ast.Call, place: int) -> str | None:
-    """The text that stands as an argument, if it can be known: a literal, or a constant of a module."""
+    """Return a call's positional argument if it is a string literal or a module-level string constant."""
     node = call.args[place] if len(call.args) > place else None
     if not isinstance(node, ast.Constant | ast.Name | ast.Attribute):
         return None
     try:
-        found = eval(ast.unparse(node), vars(import_module(source.module)))
+        value = eval(ast.unparse(node), vars(import_module(source.module)))
     except (NameError, AttributeError):
-        return None  # a variable of the function
-    return found if isinstance(found, str) else None
+        return None  # a local variable
+    return value if isinstance(value, str) else None
 
 
 def test_every_timer_and_message_is_of_a_known_kind() -> None:
-    timers = set(REGISTRY.jobs)
-    done: set[str] = set()
-    said: set[str] = set()
+    job_kinds = set(REGISTRY.jobs)
+    scheduled: set[str] = set()
+    enqueued: set[str] = set()
     for source in under("commands/", "storage/"):
         for call in source.calls("schedule_job", "cancel_jobs"):
             if (kind := known(source, call, 1)) is not None:
-                assert kind in timers, f"{source.at(call)} sets {kind!r}"
-                done.add(kind)
+                assert kind in job_kinds, f"{source.at(call)} sets {kind!r}"
+                scheduled.add(kind)
         for call in source.calls("MessageContent"):  # The dispatcher sets these.
-            then = (each.value for each in call.keywords if each.arg == "once_posted")
-            done |= {known(source, ast.Call(call.func, [each], []), 0) or "" for each in then} - {""}
+            then = (item.value for item in call.keywords if item.arg == "once_posted")
+            scheduled |= {known(source, ast.Call(call.func, [item], []), 0) or "" for item in then} - {""}
         for call in source.calls("enqueue_message", "enqueue_card", "refresh_cards"):
             if (kind := known(source, call, 1)) not in (None, MISSED):
                 assert kind in REGISTRY.messages, f"{source.at(call)} posts {kind!r}"
-                said.add(kind)
-    assert done == timers, "some timer is never set, or this test looks in the wrong place"
-    assert said
+                enqueued.add(kind)
+    assert scheduled == job_kinds, "some timer is never set, or this test looks in the wrong place"
+    assert enqueued
 
 
 def test_every_button_names_a_command_that_takes_what_it_gives() -> None:

@@ -1,4 +1,4 @@
-"""The small programs that CONTRIBUTING.md names, each with little to do. The benches: tests/bench/test_benches.py."""
+"""Smoke tests for the tools in CONTRIBUTING.md. The benchmarks are tested in tests/bench/test_benches.py."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ TESTS = Path(__file__).parents[1]
 
 
 @pytest.mark.parametrize(
-    ("program", "words", "said"),
+    ("program", "args", "expected"),
     [
         ("score_lines.py", ["--all", "--only", "/rota skip 28 december"], "/rota skip 28 december"),
         ("score_dates.py", [str(TESTS / "bot" / "dates" / "dates-ru.tsv")], "ru "),
@@ -19,11 +19,11 @@ TESTS = Path(__file__).parents[1]
 )
 def test_a_table_is_played(
     program: str,
-    words: list[str],
-    said: str,
+    args: list[str],
+    expected: str,
     monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    monkeypatch.setattr("sys.argv", [program, *words])
+    monkeypatch.setattr("sys.argv", [program, *args])
     runpy.run_path(str(TESTS / "tools" / program), run_name="__main__")
-    assert said in capsys.readouterr().out
+    assert expected in capsys.readouterr().out

@@ -1,4 +1,4 @@
-"""Stores without an engine, and groups to write to."""
+"""Fixtures that provide stores without an engine."""
 
 from __future__ import annotations
 

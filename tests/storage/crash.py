@@ -1,10 +1,10 @@
-"""A bot that is killed again and again while it works, and what became of all that it accepted.
+"""A crash test harness: it kills a working bot repeatedly, then checks everything the bot accepted.
 
-After each pause one of the instances is killed, and another one starts on the same database. Each is a fork of
-this process, which has loaded all that it needs. They work as fast as they can.
+After each delay, one instance is killed and another starts on the same database. Instances are forks of
+this process, so they have nothing to import, and they work as fast as they can.
 
-In `FOLDER/accepted` stands each request whose answer was given (what was asked, its id, the answer), in
-`FOLDER/posted` each message that reached the platform (its mark and its text).
+`FOLDER/accepted` lists each answered request (kind, id and reply). `FOLDER/posted` lists each message that
+reached the platform (nonce and text).
 """
 
 from __future__ import annotations
@@ -36,20 +36,20 @@ from tests.support import sample_feature
 from tests.support.harness import PATIENCE
 
 AT_ONCE = 24
-"""Requests in flight. Each is of another person: those of one person take turns."""
+"""Requests in flight. Each is from a different user, because one user's requests are queued."""
 SHARE = 84
-"""Lines of what was accepted, before each kill under load."""
+"""Lines that must be added to `accepted` before each kill under load."""
 SHORTEST, LONGEST = 0.0, 0.05
-"""Seconds of a pause: as long as a start takes, or several commits and posts."""
+"""The range of delays before a kill, which covers a startup or several commits and posts."""
 GLANCE = 0.01
-"""Seconds between two looks at how many there are."""
+"""The interval at which the accepted requests are counted."""
 GROUP = 1
-"""The only one."""
+"""The id of the only group."""
 
 
 @dataclass(slots=True)
 class Wall:
-    """A platform that honours our marks: what is posted stands on a wall, whatever becomes of us."""
+    """A gateway that appends messages and their nonces to a file, which outlives the process."""
 
     path: Path
 
@@ -57,11 +57,11 @@ class Wall:
         return f"{channel.platform}:"
 
     async def reach(self, place: str) -> None:
-        """It is always there."""
+        """Succeed, because this platform is always reachable."""
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         append(self.path, view.nonce, render_plain_text(view.blocks, view.reader))
-        await asyncio.sleep(0.002)  # the answer travels back, and may never arrive
+        await asyncio.sleep(0.002)  # The response is in transit and may never arrive.
         return MessageRef(channel, view.nonce)
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
@@ -72,14 +72,18 @@ class Wall:
         raise AssertionError("nothing is taken from a wall")
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
-        return MessageRef(channel, nonce) if any(nonce == mark for mark, _ in lines(self.path)) else None
+        return (
+            MessageRef(channel, nonce)
+            if any(nonce == posted_nonce for posted_nonce, _ in lines(self.path))
+            else None
+        )
 
 
 def append(path: Path, *words: str) -> None:
-    """One line, whole or not at all, and not lost with us."""
-    handle = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
-    os.write(handle, ("\t".join(words) + "\n").encode())
-    os.close(handle)
+    """Append a tab-separated line in one unbuffered write, so that a kill cannot split or lose it."""
+    descriptor = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
+    os.write(descriptor, ("\t".join(words) + "\n").encode())
+    os.close(descriptor)
 
 
 def lines(path: Path) -> list[list[str]]:
@@ -87,66 +91,71 @@ def lines(path: Path) -> list[list[str]]:
 
 
 def request(line: str, key: str, name: str = "ana") -> Request:
-    who = AccountRef("console", "local", name)
+    account = AccountRef("console", "local", name)
     return Request(
-        key, who, sample_feature.channel(), RequestSource.LINE, line=line, known=PlatformInfo(name=name)
+        key, account, sample_feature.channel(), RequestSource.LINE, line=line, known=PlatformInfo(name=name)
     )
 
 
 def take_cup(key: str) -> Request:
-    """The key begins with the name of who asks."""
+    """Build a `/tea cup` request from the user whose name is the first part of `key`."""
     return request("/tea cup", key, key.partition("-")[0])
 
 
 async def live(url: str, folder: Path, life: int) -> None:
-    """Takes cups for ever, and promises that a kettle will whistle for each third of them."""
-    scheduler.START_DELAY_SECONDS = 0.0  # Else most lives would be over before their scheduler starts.
+    """Add cups until the process is killed, and schedule a job for every third cup."""
+    scheduler.START_DELAY_SECONDS = 0.0  # Otherwise most instances would die before their scheduler starts.
     clock = SystemClock()
     room = sample_feature.build(url, {"console": Wall(folder / "posted")}, clock)
     await room.start()
     room.store.on_promise = room.scheduler.wake
     await room.scheduler.start()
 
-    def boil(tx: UnitOfWork, cup: str) -> None:
+    def schedule_whistle(tx: UnitOfWork, cup: str) -> None:
         outbox.schedule_job(tx, "tea whistle", cup, clock.now() + timedelta(milliseconds=10))
 
-    async def works(who: int) -> None:
+    async def run_worker(worker: int) -> None:
         for number in count():
-            key = f"guest{who}-{life}-{number}"
-            answer = await room.engine.handle(take_cup(key))
-            assert isinstance(answer, Reply), answer
-            text = render_plain_reply(answer, answer.reader, buttons=False)
-            if not answer.accepted:
+            key = f"guest{worker}-{life}-{number}"
+            reply = await room.engine.handle(take_cup(key))
+            assert isinstance(reply, Reply), reply
+            text = render_plain_reply(reply, reply.reader, buttons=False)
+            if not reply.accepted:
                 append(folder / "trouble", key, text)
                 return
             append(folder / "accepted", "cup", key, text)
             if number % 3 == 0:
                 cup = f"cup{GROUP}x{text.removeprefix('Here is C-').removesuffix('.')}"
-                await room.store.write(lambda tx, cup=cup: boil(tx, cup))  # type: ignore[misc]
+                await room.store.write(lambda tx, cup=cup: schedule_whistle(tx, cup))  # type: ignore[misc]
                 append(folder / "accepted", "kettle", cup, "")
-            await asyncio.sleep(0.01)  # so that there is time for everything else
+            await asyncio.sleep(0.01)  # Leave time for the scheduler.
 
-    await asyncio.gather(*(works(who) for who in range(AT_ONCE)))
+    await asyncio.gather(*(run_worker(worker) for worker in range(AT_ONCE)))
 
 
 async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: Sequence[float]) -> None:
-    """Each third life is killed while it starts. For the others the pause begins when their SHARE is done:
-    on a busy machine they would be over before they have begun."""
-    lives, living = count(), deque[BaseProcess]()
+    """Kill one instance after each delay.
+
+    Every third instance is killed during startup. For the others, the delay begins only after
+    `ACCEPTED_PER_KILL` more lines, or a busy machine would kill them before they did any work.
+    """
+    generations, running = count(), deque[BaseProcess]()
     try:
         for number, seconds in enumerate(pauses, 1):
-            while len(living) < instances:
-                living.append(forked(live, url, folder, next(lives)))
+            while len(running) < instances:
+                running.append(forked(live, url, folder, next(generations)))
             is_starting = number % 3 == 2
-            share = 0 if is_starting else len(lines(folder / "accepted")) + SHARE
+            target = 0 if is_starting else len(lines(folder / "accepted")) + SHARE
             for _ in range(round(PATIENCE / GLANCE)):
-                if len(lines(folder / "accepted")) >= share or not all(each.is_alive() for each in living):
+                if len(lines(folder / "accepted")) >= target or not all(
+                    process.is_alive() for process in running
+                ):
                     break
                 await asyncio.sleep(GLANCE)
             await asyncio.sleep(seconds)
-            kill(living.pop() if is_starting else living.popleft(), folder)
+            kill(running.pop() if is_starting else running.popleft(), folder)
     finally:
-        for child in living:
+        for child in running:
             kill(child, folder)
 
 
@@ -157,21 +166,23 @@ def kill(child: BaseProcess, folder: Path) -> None:
         append(folder / "trouble", f"process {child.pid}", f"ended by itself: {child.exitcode}")
 
 
-# What became of it
+# Checking the results
 
 
 async def survived(url: str, folder: Path, pauses: Sequence[float], instances: int = 1) -> Tally:
-    """Kills it after each of the pauses. A last one takes up what the dead left undone, when all their leases are
-    over."""
-    wall = Wall(folder / "posted")
-    # All that the lives do is done here once. Else each of them would load modules and compile statements.
+    """Kill an instance after each delay, and count the accepted, lost and repeated work.
+
+    A final instance finishes the remaining work after all leases have expired.
+    """
+    gateway = Wall(folder / "posted")
+    # Warm up once, so that the forks need not import modules or compile statements.
     import_module("apscheduler.schedulers.asyncio")
-    room = sample_feature.build(url, {"console": wall}, SystemClock())
+    room = sample_feature.build(url, {"console": gateway}, SystemClock())
     await room.start()
     for line in ("/tea house Ceylon", "/tea cup"):
         await room.engine.handle(request(line, line))
-    seats = (request("/tea sit member", f"seat {who}", f"guest{who}") for who in range(AT_ONCE))
-    await asyncio.gather(*map(room.engine.handle, seats))
+    joins = (request("/tea sit member", f"seat {worker}", f"guest{worker}") for worker in range(AT_ONCE))
+    await asyncio.gather(*map(room.engine.handle, joins))
     await room.store.write(
         lambda tx: outbox.schedule_job(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now())
     )
@@ -181,7 +192,7 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
     await kill_again_and_again(url, folder, instances, pauses)
     assert lines(folder / "trouble") == []
     clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE)
-    room = sample_feature.build(url, {"console": wall}, clock)
+    room = sample_feature.build(url, {"console": gateway}, clock)
     try:
         await room.start()
         await room.scheduler.run_pending()
@@ -199,24 +210,34 @@ async def _tally(room: sample_feature.TeaRoom, folder: Path) -> Tally:
     }
     kettles = {f"C-{cup.rpartition('x')[2]}" for kind, cup, _ in accepted if kind == "kettle"}
     entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
-    whole = audit_chain.verify((entry.body, entry.hash) for entry in entries)
-    assert whole == audit_chain.ValidChain(len(entries), entries[-1].hash)
+    chain = audit_chain.verify((entry.body, entry.hash) for entry in entries)
+    assert chain == audit_chain.ValidChain(len(entries), entries[-1].hash)
     recorded = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
     whistled = Counter(entry.subject for entry in entries if entry.kind == "tea.whistle")
     posted = lines(folder / "posted")
-    said = Counter(text.removeprefix(f"Tea! cup{GROUP}x") for _, text in posted if text.startswith("Tea!"))
-    silent = {cup for cup in whistled if cup.removeprefix("C-") not in said}
-    lost = (set(cups.values()) - set(recorded)) | (kettles - set(whistled)) | silent
-    # Asked again, they are answered alike and nothing more is done.
+    announced = Counter(
+        text.removeprefix(f"Tea! cup{GROUP}x") for _, text in posted if text.startswith("Tea!")
+    )
+    unannounced = {cup for cup in whistled if cup.removeprefix("C-") not in announced}
+    lost = (set(cups.values()) - set(recorded)) | (kettles - set(whistled)) | unannounced
+    # Repeated requests get the same reply and have no further effect.
     for key, text in list(cups.items())[:: max(1, len(cups) // 20)]:
         again = await room.engine.handle(take_cup(key))
         assert isinstance(again, Reply)
         assert text in render_plain_reply(again, again.reader, buttons=False)
     assert await room.store.read(lambda tx: sample_feature.cups(tx, GROUP)) == len(recorded)
-    twice = [recorded, whistled, said, Counter(mark for mark, _ in posted), Counter(cups.values())]
+    counters = [
+        recorded,
+        whistled,
+        announced,
+        Counter(posted_nonce for posted_nonce, _ in posted),
+        Counter(cups.values()),
+    ]
     if room.database.sqlite:
         connection = room.database.connect(writes=False)
         assert connection.execute("PRAGMA integrity_check").fetchall() == [("ok",)]
         assert connection.execute("PRAGMA foreign_key_check").fetchall() == []
         connection.close()
-    return Tally(len(accepted), len(lost), sum(times - 1 for each in twice for times in each.values()))
+    return Tally(
+        len(accepted), len(lost), sum(times - 1 for counter in counters for times in counter.values())
+    )

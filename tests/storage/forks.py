@@ -1,4 +1,4 @@
-"""Processes that are there to die. A new interpreter would take longer to load than they live."""
+"""Short-lived processes for crash tests. They are forked because a new interpreter starts too slowly."""
 
 from __future__ import annotations
 
@@ -10,8 +10,10 @@ from typing import Any
 
 
 def forked(life: Callable[..., Coroutine[Any, Any, None]], *given: object) -> BaseProcess:
-    """Starts a copy of this process, which runs `life` in a loop of its own. Close its database before: a connection
-    must not be taken along."""
+    """Fork a process that runs `main` in its own event loop.
+
+    Close the database first, because a connection must not be inherited.
+    """
     child = multiprocessing.get_context("fork").Process(target=lambda: asyncio.run(life(*given)), daemon=True)
     child.start()
     return child

@@ -1,4 +1,4 @@
-"""The line between us and a PostgreSQL server, which can be cut in the middle of a commit."""
+"""A proxy for a PostgreSQL server that can drop the connection during a commit."""
 
 from __future__ import annotations
 
@@ -13,16 +13,19 @@ from tests.support.harness import PATIENCE
 
 
 class Wire:
-    """Passes on what both sides say. When it is told to `cut`, the next commit reaches the server, and its answer does
-    not come back. Unless `mends`, nobody can connect afterwards either."""
+    """A proxy that forwards traffic in both directions.
+
+    When `drop_next_commit` is set, the next commit reaches the server but its response is lost. Unless
+    `allows_reconnect` is set, new connections are then refused as well.
+    """
 
     def __init__(self, url: str, folder: Path) -> None:
-        found = re.search(r"host=([^&]+)", url)
-        assert found is not None, url
+        host = re.search(r"host=([^&]+)", url)
+        assert host is not None, url
         port = re.search(r"port=(\d+)", url)
         name = f".s.PGSQL.{port[1] if port else 5432}"
-        self._server = Path(found[1].replace("%2F", "/"), name)
-        self.url = url.replace(found[1], str(folder))
+        self._server = Path(host[1].replace("%2F", "/"), name)
+        self.url = url.replace(host[1], str(folder))
         self.cut = False
         self.mends = True
         self._dead = False
@@ -42,7 +45,7 @@ class Wire:
         self._listener.close()
 
     def mend(self) -> None:
-        """The server can be reached again, and has done what it was told."""
+        """Wait until the server has committed, then accept connections again."""
         assert self._committed.wait(PATIENCE)
         self._dead = False
 
@@ -62,14 +65,14 @@ class Wire:
 
     def _ask(self, client: socket.socket, server: socket.socket) -> None:
         try:
-            while said := client.recv(65536):
-                if self.cut and b"COMMIT" in said:
+            while data := client.recv(65536):
+                if self.cut and b"COMMIT" in data:
                     self.cut, self._dead = False, not self.mends
                     self._committing = server
-                    client.shutdown(socket.SHUT_RDWR)  # Whatever is answered does not arrive.
-                    server.sendall(said)
+                    client.shutdown(socket.SHUT_RDWR)  # The response is lost.
+                    server.sendall(data)
                     return
-                server.sendall(said)
+                server.sendall(data)
         except OSError:
             pass
         finally:
@@ -77,10 +80,10 @@ class Wire:
 
     def _pass(self, server: socket.socket, client: socket.socket) -> None:
         try:
-            while said := server.recv(65536):
+            while data := server.recv(65536):
                 if server is self._committing:
                     self._committed.set()
-                client.sendall(said)
+                client.sendall(data)
         except OSError:
             pass
         finally:

@@ -1,4 +1,4 @@
-"""Killed at any instant: nothing accepted is lost, no promise is forgotten, nothing is said twice."""
+"""Killing the bot at any time loses no accepted request or job, and duplicates no message."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from tests.storage.crash import LONGEST, SHORTEST, survived
 
 LIVES = 9
 ENOUGH = 500
-"""Lines of what was accepted: that nothing is lost of a hundred proves little."""
+"""The minimum amount of accepted work for the result to be meaningful."""
 
 
 def instants(url: str) -> list[float]:
-    """When to kill: other instants in each run, since each database has another name."""
-    drawn = sha256(url.encode()).digest()[:LIVES]
-    return [SHORTEST + (LONGEST - SHORTEST) * byte / 255 for byte in drawn]
+    """Return the delays before each kill. They vary between runs, because the database name does."""
+    random_bytes = sha256(url.encode()).digest()[:LIVES]
+    return [SHORTEST + (LONGEST - SHORTEST) * byte / 255 for byte in random_bytes]
 
 
 @pytest.mark.slow

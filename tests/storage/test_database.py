@@ -1,4 +1,4 @@
-"""The database itself: who may use it, and the traps that databases have for the unwary."""
+"""Database setup, locking, ids and timestamps."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ def add(tx: UnitOfWork, created_at: datetime = START) -> int:
 
 
 async def test_the_number_of_a_row_is_never_given_twice(store: Store) -> None:
-    """An old button must never act on a new thing."""
+    """An old button must never act on a new entity."""
     first = await store.write(add)
     await store.write(lambda tx: tx.exec(_FORGET, params={"which": first}).rowcount)
     assert await store.write(add) > first
 
 
 @pytest.mark.parametrize(
-    "moment",
+    "timestamp",
     [
         datetime(2026, 12, 1, 10, 0, tzinfo=timezone(timedelta(hours=2))),
         datetime(2026, 12, 1, 10, 0, 0, 123456, tzinfo=UTC),
@@ -40,11 +40,11 @@ async def test_the_number_of_a_row_is_never_given_twice(store: Store) -> None:
         datetime(9998, 12, 31, 23, 59, 59, 999999, tzinfo=UTC),
     ],
 )
-async def test_a_moment_comes_back_as_it_was(store: Store, moment: datetime) -> None:
-    await store.write(lambda tx: add(tx, moment))
-    ((found,),) = await store.read(lambda tx: list(tx.exec(_CREATED)))
-    assert found == moment
-    assert found.tzinfo is UTC
+async def test_a_moment_comes_back_as_it_was(store: Store, timestamp: datetime) -> None:
+    await store.write(lambda tx: add(tx, timestamp))
+    ((stored,),) = await store.read(lambda tx: list(tx.exec(_CREATED)))
+    assert stored == timestamp
+    assert stored.tzinfo is UTC
 
 
 async def test_a_moment_without_a_zone_is_refused(store: Store) -> None:
@@ -56,9 +56,9 @@ async def test_a_moment_without_a_zone_is_refused(store: Store) -> None:
 def test_one_bot_at_a_time_uses_a_file(tmp_path: Path) -> None:
     one, other = (Database(f"sqlite:///{tmp_path}/convenor.db") for _ in range(2))
     one.take()
-    with pytest.raises(StorageError) as refused:
+    with pytest.raises(StorageError) as raised:
         other.take()
-    assert refused.value.kind is StorageErrorKind.IN_USE
+    assert raised.value.kind is StorageErrorKind.IN_USE
     one.release()
     other.take()
     other.release()
@@ -66,9 +66,9 @@ def test_one_bot_at_a_time_uses_a_file(tmp_path: Path) -> None:
 
 def test_several_that_start_at_once_on_nothing_make_one_database(empty_url: str) -> None:
     databases = [Database(empty_url) for _ in range(4)]
-    with ThreadPoolExecutor(4) as threads:
-        for done in [threads.submit(database.prepare) for database in databases]:
-            done.result(20)
+    with ThreadPoolExecutor(4) as executor:
+        for future in [executor.submit(database.prepare) for database in databases]:
+            future.result(20)
     assert databases[0].version() == head_version()
 
 

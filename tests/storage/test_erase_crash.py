@@ -1,4 +1,4 @@
-"""Killed at any instant of an erasure: it has happened, or it has not; what it promised is kept afterwards."""
+"""An erasure is atomic when the process is killed, and its queued messages are still delivered."""
 
 from __future__ import annotations
 
@@ -23,9 +23,7 @@ from tests.support.harness import START, World
 from tests.support.scenarios.personal_data import SAID, lived, traces
 
 STRIDE = 9
-"""Writes between two deaths."""
 DIED, ANSWERED = 9, 10
-"""Exit codes."""
 ERASE = Request(
     "one",
     account("zoe"),
@@ -37,7 +35,7 @@ ERASE = Request(
 
 
 def contents(path: Path) -> dict[str, list[str]]:
-    """All rows of all tables."""
+    """Return all rows of all tables."""
     with closing(sqlite3.connect(path)) as database:
         return {
             name: sorted(map(repr, database.execute(f'SELECT * FROM "{name}"'))) for name in metadata.tables
@@ -45,7 +43,7 @@ def contents(path: Path) -> dict[str, list[str]]:
 
 
 def deadly(left: int) -> Callable[..., None]:
-    """Lets so many writes pass."""
+    """Return a statement listener that exits the process after allowing `left` writes."""
 
     def before_statement(_connection: object, statement: sa.Executable, *_: object) -> None:
         nonlocal left
@@ -56,13 +54,16 @@ def deadly(left: int) -> Callable[..., None]:
 
 
 async def erase(path: Path, writes: int | None) -> None:
-    """Dies after so many writes, or when it has answered, before anything is posted. With None it lives to the end."""
+    """Erase a person, and exit after `writes` writes or after the reply, before anything is posted.
+
+    If `writes` is None, shut down normally.
+    """
     if writes is not None:
         sa.event.listen(sa.Engine, "before_execute", deadly(writes))
     app = build(f"sqlite:///{path}", {}, clock=VirtualClock(START))
-    answer = await app.engine.handle(ERASE)
-    assert isinstance(answer, Reply)
-    assert answer.accepted
+    reply = await app.engine.handle(ERASE)
+    assert isinstance(reply, Reply)
+    assert reply.accepted
     if writes is not None:
         os._exit(ANSWERED)
     await app.close()
@@ -70,31 +71,31 @@ async def erase(path: Path, writes: int | None) -> None:
 
 @pytest.mark.slow
 async def test_killed_while_somebody_is_erased(sqlite_template: Path, tmp_path: Path) -> None:
-    """One database is enough: test_crash kills us on both."""
+    """SQLite is enough here, because test_crash.py covers both databases."""
     path = shutil.copyfile(sqlite_template, tmp_path / "convenor.db")
     world = World(f"sqlite:///{path}")
     await world.stage.open()
     ana, zoe = await lived(world)
     await world.stage.close()
     before = contents(path)
-    # In a copy first: then no life has to compile the statements.
+    # Warm up on a copy, so that the forks need not compile the statements.
     await erase(shutil.copyfile(path, tmp_path / "copy.db"), None)
 
     for writes in count(0, STRIDE):
-        life = forked(erase, path, writes)
-        life.join()
-        if life.exitcode == ANSWERED:
+        process = forked(erase, path, writes)
+        process.join()
+        if process.exitcode == ANSWERED:
             break
-        assert life.exitcode == DIED
+        assert process.exitcode == DIED
         assert contents(path) == before, f"it died after {writes} writes, and has changed something"
     assert writes >= 3 * STRIDE
     assert contents(path) != before
 
-    heard = await world.restarts()
-    assert any("From participant 2." in post for post in heard.posts), "the cards are redrawn all the same"
+    result = await world.restarts()
+    assert any("From participant 2." in post for post in result.posts), "the cards are redrawn all the same"
     assert "Wash cups." in (await ana.says("/me")).text
     assert await traces(world, "zoe") == set()
-    assert {table for table, _ in await traces(world, *SAID)} == {"roll"}
+    assert {table for table, _ in await traces(world, *SAID)} == {"roll_entry"}
     assert "fit together" in (await ana.says("/record verify")).text
     assert "Convenor keeps nothing about you" in (await zoe.says("/privacy")).text
     await world.stage.close()

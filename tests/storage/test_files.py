@@ -1,4 +1,4 @@
-"""The files of a database: private, without what was erased, and copied while the bot runs."""
+"""Database files: permissions, removal of deleted secrets, and backups while the bot is running."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.threads
 
 
 def contents(url: str) -> bytes:
-    """All that the files of the database hold, with the log of a PostgreSQL server and what we keep beside it."""
+    """Return the bytes of all database files, including PostgreSQL's write-ahead log and our key file."""
     database = Database(url)
     if database.sqlite:
         files = [*database.beside("").parent.glob("convenor.db*")]
@@ -44,21 +44,25 @@ def contents(url: str) -> bytes:
 
 
 async def test_after_the_close_nobody_can_be_linked_to_a_secret_vote(world: World) -> None:
-    """Of twelve people, by somebody who has all files and knows who sat where. We read them in the moment when the
-    answer comes: it is the same if we are killed then."""
+    """The attacker has every file and knows the membership ids of the twelve voters.
+
+    The files are read as soon as the reply arrives, which is equivalent to a crash at that time.
+    """
     voters = await seated(world, **dict.fromkeys((f"p{number}" for number in range(12)), CIVIL))
     assert (await voters[0].says('/poll open "Where?" options:"Nairobi | Geneva" secret:yes')).ok
     for number, voter in enumerate(voters):
         assert (await voter.says(f"/poll vote P-1 {'Nairobi' if number % 3 else 'Geneva'}")).ok
 
-    def secrets(tx: UnitOfWork) -> tuple[bytes, list[bytes]]:
+    def read_secrets(tx: UnitOfWork) -> tuple[bytes, list[bytes]]:
         poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
         secret = secret_ballots.secret_of(tx, poll.id)
         assert secret is not None
-        return secret.encode(), [secret_ballots.tag(secret, seat).encode() for seat in range(1, 13)]
+        return secret.encode(), [
+            secret_ballots.tag(secret, membership_id).encode() for membership_id in range(1, 13)
+        ]
 
-    key, tags = await world.reads(secrets)
+    key, tags = await world.reads(read_secrets)
     before = contents(world.url)
     assert key in before
     assert all(tag in before for tag in tags)
@@ -109,9 +113,9 @@ def test_a_second_bot_is_kept_off_also_behind_a_link(tmp_path: Path) -> None:
     one = Database(f"sqlite:///{tmp_path}/convenor.db")
     one.take()
     (tmp_path / "link.db").symlink_to(tmp_path / "convenor.db")
-    with pytest.raises(StorageError) as refused:
+    with pytest.raises(StorageError) as raised:
         Database(f"sqlite:///{tmp_path}/link.db").take()
-    assert refused.value.kind is StorageErrorKind.IN_USE
+    assert raised.value.kind is StorageErrorKind.IN_USE
     one.release()
 
 
@@ -122,11 +126,11 @@ async def test_a_copy_is_whole_and_private_while_the_bot_writes(tmp_path: Path) 
     try:
         group = await make_group(store)
         writing = [asyncio.ensure_future(store.write(lambda tx: count(tx, group))) for _ in range(50)]
-        to = tmp_path / "copy.db"
-        assert await asyncio.to_thread(copy, database, to, START) == 1
+        backup = tmp_path / "copy.db"
+        assert await asyncio.to_thread(copy, database, backup, START) == 1
         await asyncio.gather(*writing)
         assert rights(tmp_path, "copy*") == {"copy.db": "0o600"}
-        assert Database(f"sqlite:///{to}").version() == database.version()
+        assert Database(f"sqlite:///{backup}").version() == database.version()
     finally:
         store.close()
 
@@ -140,12 +144,12 @@ async def test_when_another_program_holds_the_file_all_are_told_at_once(tmp_path
         group = await make_group(store)
         with closing(sqlite3.connect(tmp_path / "convenor.db", isolation_level=None)) as other:
             other.execute("BEGIN IMMEDIATE")
-            began = time.monotonic()
-            works = [store.write(lambda tx: count(tx, group), long=number % 2 == 0) for number in range(40)]
-            found = await asyncio.gather(*works, return_exceptions=True)
-            taken = time.monotonic() - began
-        assert {type(each) for each in found} == {StorageError}
-        assert taken < 10 * database.patience, "each waited for itself"
+            started = time.monotonic()
+            writes = [store.write(lambda tx: count(tx, group), long=number % 2 == 0) for number in range(40)]
+            results = await asyncio.gather(*writes, return_exceptions=True)
+            elapsed = time.monotonic() - started
+        assert {type(result) for result in results} == {StorageError}
+        assert elapsed < 10 * database.patience, "each waited for itself"
         assert await store.write(lambda tx: count(tx, group)) == 1
     finally:
         store.close()
@@ -161,9 +165,9 @@ async def test_a_fault_of_the_disk_is_told_though_sqlite_has_ended_the_transacti
         raise sqlite3.OperationalError("disk I/O error")
 
     try:
-        for ask in (store.read, store.write):
+        for run in (store.read, store.write):
             with pytest.raises(StorageError, match="The disk refuses"):
-                await ask(fail)
+                await run(fail)
     finally:
         store.close()
 

@@ -1,4 +1,4 @@
-"""What people do each day costs the same, however many groups there are, and however old theirs is."""
+"""The cost of everyday commands does not depend on the number or the age of groups."""
 
 from __future__ import annotations
 
@@ -15,24 +15,24 @@ MOST = 1.2
 @pytest.mark.slow
 async def test_other_groups_and_old_cards_cost_nothing(tmp_path: Path) -> None:
     few, many = await measure(tmp_path)
-    grown = {name: many[name] / few[name] for name in few}
-    assert all(ratio <= MOST for ratio in grown.values()), grown
+    ratios = {name: many[name] / few[name] for name in few}
+    assert all(ratio <= MOST for ratio in ratios.values()), ratios
 
 
 @pytest.mark.slow
 async def test_five_years_cost_an_inbox_a_vote_the_pinned_card_and_pages_nothing(tmp_path: Path) -> None:
     young, old = await measure_age(tmp_path)
-    grown = {name: old[name] / young[name] for name in young}
-    assert grown.pop("card of a meeting") <= 3, "it looks through old topics for those that were not reached"
-    assert all(ratio <= MOST for ratio in grown.values()), {
-        n: (young[n], old[n]) for n in grown if grown[n] > MOST
+    ratios = {name: old[name] / young[name] for name in young}
+    assert ratios.pop("card of a meeting") <= 3, "it looks through old topics for those that were not reached"
+    assert all(ratio <= MOST for ratio in ratios.values()), {
+        n: (young[n], old[n]) for n in ratios if ratios[n] > MOST
     }
 
 
 async def test_a_long_outbox_costs_no_more_steps_than_a_short_one(tmp_path: Path) -> None:
     steps = []
-    for waiting in (100, 3000):
-        (folder := tmp_path / str(waiting)).mkdir()
-        steps.append(await count_steps(folder, waiting))
+    for pending in (100, 3000):
+        (folder := tmp_path / str(pending)).mkdir()
+        steps.append(await count_steps(folder, pending))
     few, many = steps
     assert all(many[name] <= 1.2 * few[name] for name in few), steps

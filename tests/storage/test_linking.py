@@ -1,4 +1,4 @@
-"""Nothing of a person is forgotten when two accounts become one person's."""
+"""Merging two people covers every table that refers to a person."""
 
 from __future__ import annotations
 

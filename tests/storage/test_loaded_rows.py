@@ -34,11 +34,15 @@ def start_countdown(tx: UnitOfWork) -> Forgetting:
 
 async def test_erasure_updates_loaded_rows(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
-        seat, person, countdown = memberships.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
-        seat.affiliation = "Tea Company"
+        membership, person, countdown = (
+            memberships.get_row(tx, BEN),
+            people.get_row(tx, BEN),
+            start_countdown(tx),
+        )
+        membership.affiliation = "Tea Company"
         erase(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
-        assert (seat.name, seat.affiliation) == ("participant 2", "")
-        assert seat.person_id != BEN
+        assert (membership.name, membership.affiliation) == ("participant 2", "")
+        assert membership.person_id != BEN
         assert person not in tx
         assert countdown not in tx
         assert retention.of_person(tx, BEN) is None
@@ -50,9 +54,13 @@ async def test_erasure_updates_loaded_rows(world: World) -> None:
 async def test_merging_updates_loaded_rows(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         first = people.add_expected(tx, "Benjamin", world.now)
-        seat, person, countdown = memberships.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
+        membership, person, countdown = (
+            memberships.get_row(tx, BEN),
+            people.get_row(tx, BEN),
+            start_countdown(tx),
+        )
         merging.absorb(tx, first, BEN)
-        assert seat.person_id == first
+        assert membership.person_id == first
         assert person not in tx
         assert countdown not in tx
         assert tx.get(PersonRow, BEN) is None
@@ -75,7 +83,7 @@ async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
 async def test_a_membership_is_read_again_without_losing_assignments(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         row = memberships.get_row(tx, BEN)
-        tx.exec(sa.update(MEMBERSHIP).where(MEMBERSHIP.c.id == BEN).values(lent_role=Role.FACILITATOR))
+        tx.exec(sa.update(MEMBERSHIP).where(MEMBERSHIP.c.id == BEN).values(temporary_role=Role.FACILITATOR))
         row.region = "Africa"
         assert memberships.get_row(tx, BEN) is row
         assert (row.region, row.lent_role) == ("Africa", Role.FACILITATOR)

@@ -1,4 +1,4 @@
-"""The secrets of open polls have no log on PostgreSQL. Here its server crashes: their table is empty afterwards."""
+"""Recovery of open polls' secrets, whose unlogged PostgreSQL table is emptied by a server crash."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.threads
 
 
 def crash(url: str) -> None:
-    """What a crash does, without one: other tests use this server."""
+    """Reproduce the effects of a crash without stopping the server, which other tests share."""
     with psycopg.connect(url.replace("+psycopg", ""), autocommit=True) as connection:
         others = "datname = current_database() AND pid <> pg_backend_pid()"
         connection.execute(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others}")

@@ -1,51 +1,56 @@
-"""Transactions: shared by those who wait, replayed when one of them fails, answered after the commit."""
+"""Store transactions: queued writes share a commit, are replayed if one fails, and return after it."""
 
 from __future__ import annotations
-
 import asyncio
 import threading
 import traceback
 from collections.abc import Callable
 from typing import Any
-
 import pytest
 import sqlalchemy as sa
 from pydantic import ValidationError
-
 from bot.addresses import AccountRef
 from bot.ports import UnavailableError
-from storage.db.store import BATCH, READERS, Store
+from storage.db.store import BATCH
+from storage.db.store import READERS
+from storage.db.store import Store
 from storage.engine import idempotency
 from storage.groups.glossary import Word
-from storage.groups.tables import PERSON, AccountRow, GroupRow
+from storage.groups.tables import PERSON
+from storage.groups.tables import AccountRow
+from storage.groups.tables import GroupRow
 from storage.session import UnitOfWork
 from tests.support import sample_feature
-from tests.support.harness import PATIENCE, START
-from tests.support.stores import Depot, count, counted, make_group
+from tests.support.harness import PATIENCE
+from tests.support.harness import START
+from tests.support.stores import Depot
+from tests.support.stores import count
+from tests.support.stores import counted
+from tests.support.stores import make_group
 
 pytestmark = pytest.mark.threads
 
 
 async def hold(store: Store) -> Callable[[], None]:
-    """Makes the writer wait until the result is called: what is asked for meanwhile is taken together."""
-    began, go = threading.Event(), threading.Event()
+    """Block the writer until the returned function is called, so that queued writes form one batch."""
+    started, resume = threading.Event(), threading.Event()
 
     def wait(tx: UnitOfWork) -> None:
-        began.set()
-        assert go.wait(PATIENCE)
+        started.set()
+        assert resume.wait(PATIENCE)
 
     waiting = asyncio.ensure_future(store.write(wait, long=True))
-    await asyncio.to_thread(began.wait, PATIENCE)
+    await asyncio.to_thread(started.wait, PATIENCE)
 
     def release() -> None:
         assert not waiting.done()
-        go.set()
+        resume.set()
 
     return release
 
 
 async def together(store: Store, *works: Callable[[UnitOfWork], Any], lane: str = "one") -> list[Any]:
-    """Does them as if they had all waited; what they raise is a result."""
+    """Run the writes as one batch, and return the result or exception of each."""
     release = await hold(store)
     tasks = [asyncio.ensure_future(store.write(work, lane=lane)) for work in works]
     await asyncio.sleep(0)
@@ -54,7 +59,7 @@ async def together(store: Store, *works: Callable[[UnitOfWork], Any], lane: str 
 
 
 class Runs(list[str]):
-    """Which work ran, in order, replays included; and in which transaction."""
+    """The names of the functions that ran, in order and including replays, and their transactions."""
 
     def __init__(self) -> None:
         self.transactions: list[UnitOfWork] = []
@@ -109,7 +114,7 @@ async def test_answers_are_given_after_the_commit(store: Store) -> None:
     before: list[bool] = []
 
     def work(tx: UnitOfWork) -> int:
-        # What is put off to the end of the batch is done just before its commit.
+        # Deferred work runs just before the batch commits.
         tx.at_end("look", lambda: before.extend(task.done() for task in tasks))
         return count(tx, group)
 
@@ -169,25 +174,25 @@ async def test_many_failures_in_one_batch(store: Store) -> None:
 
 
 async def test_what_was_gathered_by_one_who_failed_is_not_written(store: Store) -> None:
-    def gathers(tx: UnitOfWork) -> None:
+    def store_and_fail(tx: UnitOfWork) -> None:
         idempotency.remember(tx, "lost", START, "answer")
         raise LookupError
 
-    def keeps(tx: UnitOfWork) -> None:
+    def store_reply(tx: UnitOfWork) -> None:
         idempotency.remember(tx, "kept", START, "answer")
 
-    await together(store, keeps, gathers)
+    await together(store, store_reply, store_and_fail)
     assert await store.read(lambda tx: idempotency.recall(tx, "lost")) is None
     assert await store.read(lambda tx: idempotency.recall(tx, "kept")) == "answer"
 
 
 async def test_a_row_that_cannot_be_written_at_the_end_fails_only_its_own(store: Store) -> None:
-    def same(tx: UnitOfWork) -> str:
-        tx.defer(idempotency._INSERT_REQUEST, {"id": "same", "at": START, "answer": "answer"})
+    def insert_request(tx: UnitOfWork) -> str:
+        tx.defer(idempotency._INSERT_REQUEST, {"id": "same", "created_at": START, "reply": "answer"})
         return "kept"
 
     group = await make_group(store)
-    first, second, third = await together(store, same, same, lambda tx: count(tx, group))
+    first, second, third = await together(store, insert_request, insert_request, lambda tx: count(tx, group))
     assert first == "kept"
     assert "IntegrityError" in type(second).__name__ or "UniqueViolation" in type(second).__name__
     assert third == 1
@@ -212,51 +217,51 @@ async def test_a_long_one_is_alone_and_in_its_turn(store: Store) -> None:
 
 async def test_what_was_promised_is_said_once_per_commit_and_after_it(store: Store) -> None:
     group = await make_group(store)
-    heard: list[int] = []
-    store.on_promise = lambda: heard.append(len(heard))
+    wakeups: list[int] = []
+    store.on_promise = lambda: wakeups.append(len(wakeups))
 
-    def promise(tx: UnitOfWork) -> int:
+    def schedule(tx: UnitOfWork) -> int:
         tx.promised = True
         return count(tx, group)
 
-    await together(store, promise, promise, refuse)
-    assert len(heard) == 1
-    await together(store, promise, promise, break_after(group))
-    assert len(heard) == 2
+    await together(store, schedule, schedule, refuse)
+    assert len(wakeups) == 1
+    await together(store, schedule, schedule, break_after(group))
+    assert len(wakeups) == 2
     await store.write(lambda tx: count(tx, group))
-    assert len(heard) == 2
+    assert len(wakeups) == 2
 
-    def breaks(tx: UnitOfWork) -> None:
-        promise(tx)
+    def write_and_fail(tx: UnitOfWork) -> None:
+        schedule(tx)
         raise LookupError
 
     with pytest.raises(LookupError):
-        await store.write(breaks)
-    assert len(heard) == 2
+        await store.write(write_and_fail)
+    assert len(wakeups) == 2
 
 
 async def test_who_stops_waiting_stops_nobody(store: Store) -> None:
     group = await make_group(store)
     release = await hold(store)
-    gone = asyncio.ensure_future(store.write(lambda tx: count(tx, group)))
-    stays = asyncio.ensure_future(store.write(lambda tx: count(tx, group)))
+    cancelled = asyncio.ensure_future(store.write(lambda tx: count(tx, group)))
+    remaining = asyncio.ensure_future(store.write(lambda tx: count(tx, group)))
     await asyncio.sleep(0)
-    gone.cancel()
+    cancelled.cancel()
     await asyncio.sleep(0)
     release()
-    assert await stays == 2  # what was accepted is done
+    assert await remaining == 2  # The cancelled write was still applied.
 
 
 async def test_a_connection_that_is_broken_for_good_is_replaced(store: Store) -> None:
     group = await make_group(store)
 
-    def breaks(tx: UnitOfWork) -> None:
+    def write_and_fail(tx: UnitOfWork) -> None:
         count(tx, group)
         tx.connection().connection.dbapi_connection.close()  # type: ignore[union-attr]
         raise LookupError
 
     with pytest.raises(LookupError):
-        await store.write(breaks)
+        await store.write(write_and_fail)
     assert await store.write(lambda tx: count(tx, group)) == 1
     assert await counted(store, group) == 1
 
@@ -318,7 +323,7 @@ async def test_readers_cannot_write(store: Store) -> None:
     for write in writes:
         with pytest.raises(RuntimeError, match="declared to read only"):
             await store.read(write)
-    # Nor would the database let them.
+    # The database itself also rejects writes.
     connection = store.database.connect(writes=False)
     with pytest.raises(Exception, match=r"(?i)read-?only"):
         connection.execute("DELETE FROM person")
@@ -329,19 +334,19 @@ async def test_readers_cannot_write(store: Store) -> None:
 
 async def test_readers_see_what_is_committed_and_one_state_of_it(store: Store) -> None:
     group = await make_group(store)
-    looked, go = threading.Event(), threading.Event()
+    has_read, resume = threading.Event(), threading.Event()
 
-    def look_twice(tx: UnitOfWork) -> tuple[int, int]:
+    def read_twice(tx: UnitOfWork) -> tuple[int, int]:
         before = sample_feature.cups(tx, group)
-        looked.set()
-        assert go.wait(PATIENCE)
+        has_read.set()
+        assert resume.wait(PATIENCE)
         return before, sample_feature.cups(tx, group)
 
-    twice = asyncio.ensure_future(store.read(look_twice))
-    await asyncio.to_thread(looked.wait, PATIENCE)
+    twice = asyncio.ensure_future(store.read(read_twice))
+    await asyncio.to_thread(has_read.wait, PATIENCE)
     await store.write(lambda tx: count(tx, group))
     assert await counted(store, group) == 1
-    go.set()
+    resume.set()
     assert await twice == (0, 0)
     assert await counted(store, group) == 1
 
@@ -359,17 +364,17 @@ async def test_what_was_committed_before_a_read_was_asked_for_is_seen_though_oth
 
 async def test_readers_do_not_see_what_is_not_committed(store: Store) -> None:
     group = await make_group(store)
-    wrote, go = threading.Event(), threading.Event()
+    wrote, resume = threading.Event(), threading.Event()
 
-    def slowly(tx: UnitOfWork) -> None:
+    def write_slowly(tx: UnitOfWork) -> None:
         count(tx, group)
         wrote.set()
-        assert go.wait(PATIENCE)
+        assert resume.wait(PATIENCE)
 
-    writing = asyncio.ensure_future(store.write(slowly))
+    writing = asyncio.ensure_future(store.write(write_slowly))
     await asyncio.to_thread(wrote.wait, PATIENCE)
     assert await counted(store, group) == 0
-    go.set()
+    resume.set()
     await writing
     assert await counted(store, group) == 1
 
@@ -400,14 +405,14 @@ async def test_a_long_read_holds_up_no_other(store: Store) -> None:
 
 
 async def test_a_long_read_is_answered_before_the_next_one_begins(store: Store) -> None:
-    began, free, last = threading.Event(), threading.Event(), threading.Event()
+    started, free, last = threading.Event(), threading.Event(), threading.Event()
 
-    def hold_up(tx: UnitOfWork) -> bool:
-        began.set()
+    def block(tx: UnitOfWork) -> bool:
+        started.set()
         return free.wait(PATIENCE)
 
-    holding = asyncio.ensure_future(store.read(hold_up, long=True))
-    await asyncio.to_thread(began.wait, PATIENCE)
+    holding = asyncio.ensure_future(store.read(block, long=True))
+    await asyncio.to_thread(started.wait, PATIENCE)
     quick = asyncio.ensure_future(store.read(lambda tx: "done", long=True))
     slow = asyncio.ensure_future(store.read(lambda tx: last.wait(PATIENCE), long=True))
     await asyncio.sleep(0)
@@ -424,21 +429,21 @@ async def test_reads_that_wait_share_one_transaction(store: Store) -> None:
     free = [threading.Event() for _ in range(READERS)]
     holding = []
     for event in free:
-        began = threading.Event()
+        started = threading.Event()
 
-        def hold_up(tx: UnitOfWork, began: threading.Event = began, event: threading.Event = event) -> bool:
-            began.set()
+        def block(tx: UnitOfWork, started: threading.Event = started, event: threading.Event = event) -> bool:
+            started.set()
             return event.wait(PATIENCE)
 
-        holding.append(asyncio.ensure_future(store.read(hold_up)))
-        await asyncio.to_thread(began.wait, PATIENCE)
-    asked = [
+        holding.append(asyncio.ensure_future(store.read(block)))
+        await asyncio.to_thread(started.wait, PATIENCE)
+    reads = [
         asyncio.ensure_future(store.read(runs.of("x", lambda tx: sample_feature.cups(tx, group))))
         for _ in range(10)
     ]
     await asyncio.sleep(0)
     free[0].set()
-    assert await asyncio.gather(*asked) == [0] * 10
+    assert await asyncio.gather(*reads) == [0] * 10
     assert len(set(map(id, runs.transactions))) == 1
     for event in free:
         event.set()
@@ -449,27 +454,27 @@ async def test_of_many_reads_each_gets_its_own_answer(store: Store) -> None:
     await make_group(store)
 
     def odd(number: int) -> Callable[[UnitOfWork], int]:
-        def look(tx: UnitOfWork) -> int:
+        def read(tx: UnitOfWork) -> int:
             if number % 2 == 0:
                 raise LookupError(number)
             return number
 
-        return look
+        return read
 
-    answers = await asyncio.gather(*(store.read(odd(number)) for number in range(40)), return_exceptions=True)
-    assert answers[1::2] == list(range(1, 40, 2))
-    assert [str(fault) for fault in answers[::2]] == [str(number) for number in range(0, 40, 2)]
+    results = await asyncio.gather(*(store.read(odd(number)) for number in range(40)), return_exceptions=True)
+    assert results[1::2] == list(range(1, 40, 2))
+    assert [str(error) for error in results[::2]] == [str(number) for number in range(0, 40, 2)]
 
 
 async def test_what_was_asked_for_before_the_end_is_answered(store: Store) -> None:
     group = await make_group(store)
-    asked = [asyncio.ensure_future(counted(store, group)) for _ in range(3)]
+    reads = [asyncio.ensure_future(counted(store, group)) for _ in range(3)]
     await asyncio.sleep(0)
     store.close()
-    assert await asyncio.gather(*asked) == [0, 0, 0]
+    assert await asyncio.gather(*reads) == [0, 0, 0]
 
 
-# The last line of defence
+# Integrity
 
 
 async def test_no_update_is_lost(store: Store) -> None:
@@ -503,7 +508,7 @@ SECRET = "console:local/malformed"
 
 
 async def test_a_changed_row_counts_as_a_write_before_it_is_flushed(store: Store) -> None:
-    """Else the answer would not be kept, and a request that comes twice would be done twice."""
+    """Otherwise the reply would not be stored, and a duplicate request would run twice."""
     group = await make_group(store)
 
     def rename(tx: UnitOfWork) -> bool:
@@ -556,8 +561,8 @@ async def test_an_error_does_not_contain_the_values_of_its_statement(
 
 
 def test_a_validation_error_does_not_contain_the_values_of_its_row() -> None:
-    with pytest.raises(ValidationError, match="meaning") as raised:
-        Word.model_validate({"word": SECRET})
+    with pytest.raises(ValidationError, match="definition") as raised:
+        Word.model_validate({"term": SECRET})
     assert SECRET not in str(raised.value)
 
 
@@ -566,4 +571,4 @@ def test_assigning_to_a_read_model_is_an_error() -> None:
         group_id=1, folded="pdp", key="key", word="PDP", meaning="old", author=1, at=START, name="ana"
     )
     with pytest.raises(ValidationError, match="frozen"):
-        word.sqlmodel_update({"meaning": "new"})
+        word.sqlmodel_update({"definition": "new"})

@@ -1,4 +1,4 @@
-"""What platforms keep: encrypted where it lies, and only readable in its own place."""
+"""The vault encrypts platform secrets at rest and binds each value to its key."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ async def test_what_was_put_is_found_again_and_can_be_forgotten(store: Store) ->
 
 
 async def test_an_address_is_found_without_reading_all(store: Store) -> None:
-    """Also one that was put there before there was a way to find it. Who is forgotten is not found."""
+    """This includes addresses that were stored before the index existed, but not erased ones."""
     vault = StoredVault(store, SECRET)
     await vault.put(ADDRESSES, "web:/a", "Amina@example.org")
     await store.write(lambda tx: forget_all(tx, "plain.mailbox mail"))
@@ -53,7 +53,7 @@ async def test_nothing_secret_stands_in_the_database(store: Store) -> None:
     await StoredVault(store, SECRET).put("slack", "T1", "xoxb-1")
     ((_, _, value),) = await rows(store)
     assert "xoxb" not in value
-    # Another process with the same key reads it.
+    # Another process with the same key can read it.
     assert await StoredVault(store, SECRET).get("slack", "T1") == "xoxb-1"
 
 

@@ -1,0 +1,1 @@
+"""The test harness, shared helpers and pytest plugins."""

@@ -1,10 +1,11 @@
-"""A real browser for the tests: the Chromium that is installed, one for the whole run.
+"""A real browser for tests: the installed Chromium, shared by the whole session.
 
-async def test_a_page(browser: Browser) -> None:
-    async with browser.page(width=320, dark=True) as page:
-        await page.goto(…)
+Without Chromium these tests are skipped. With `CONVENOR_REQUIRE_CHROMIUM=1` they fail instead.
 
-Where there is none, such tests are skipped and say so; with CONVENOR_REQUIRE_CHROMIUM=1 they fail instead.
+Example:
+    async def test_page(browser: Browser) -> None:
+        async with browser.open_page(width=320, dark=True) as page:
+            await page.goto(url)
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ from bot.frozen import frozen
 
 REQUIRED = "CONVENOR_REQUIRE_CHROMIUM"
 _PATIENCE = 60
-"""Seconds for it to start, and to show what is expected."""
+"""How long to wait for Chromium to start, and for each expectation."""
 expect.set_options(timeout=1000 * _PATIENCE)
 _UNUSED = (
     "WebUIOmniboxPopup",
@@ -48,7 +49,7 @@ _OPTIONS = (
     "--disable-dev-shm-usage",
     "--no-first-run",
     "--hide-scrollbars",
-    # What Chromium loads for a person, and not for a page, is half of its work.
+    # Features for interactive use account for half of Chromium's work.
     "--no-startup-window",
     "--disable-background-networking",
     "--disable-component-update",
@@ -59,11 +60,11 @@ _OPTIONS = (
     "--disable-field-trial-config",
     "--disable-breakpad",
     "--disable-software-rasterizer",
-    "--js-flags=--max-opt=1",  # No script runs long enough to gain from being optimised.
+    "--js-flags=--max-opt=1",  # No script runs long enough to benefit from optimisation.
     f"--disable-features={','.join(_UNUSED)}",
 )
 _AXE = f"window.loadAxe = () => {{ {AXE_SCRIPT} }}"
-"""Each page has it from its start. So it is sent and compiled once for a window, and not for each page."""
+"""Installed once for each browser context, so that axe-core is not sent and compiled for every page load."""
 _FAULTS = """
 loadAxe(), axe.run({resultTypes: ["violations"]}).then(found =>
     found.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 200)}`)))
@@ -72,17 +73,22 @@ loadAxe(), axe.run({resultTypes: ["violations"]}).then(found =>
 
 @frozen
 class Browser:
+    """A Chromium connection with a pool of reusable pages."""
+
     chromium: Chromium
     _free: dict[bool, list[Page]] = field(default_factory=lambda: {True: [], False: []})
-    """Windows that were emptied, by whether they run scripts. A new one needs a new process."""
+    """Pages that have been reset, by whether JavaScript is enabled. A new page would need a new process."""
 
     @asynccontextmanager
     async def page(
         self, *, width: int = 1280, dark: bool = False, scripts: bool = True
     ) -> AsyncIterator[Page]:
-        """An empty window with cookies of its own. Without `scripts` nothing of the page runs; `faults` needs them."""
-        free = self._free[scripts]
-        page = free.pop() if free else await self._new_page(scripts=scripts)
+        """Provide a blank page with its own cookies.
+
+        With `scripts=False`, JavaScript is disabled, so `list_accessibility_violations` cannot be used.
+        """
+        idle_pages = self._free[scripts]
+        page = idle_pages.pop() if idle_pages else await self._new_page(scripts=scripts)
         await page.set_viewport_size({"width": width, "height": 900})
         await page.emulate_media(color_scheme="dark" if dark else "light", media="null")
         try:
@@ -91,7 +97,7 @@ class Browser:
             await page.context.close()
             raise
         await _empty(page)
-        free.append(page)
+        idle_pages.append(page)
 
     async def _new_page(self, *, scripts: bool) -> Page:
         context = await self.chromium.new_context(java_script_enabled=scripts)
@@ -102,7 +108,7 @@ class Browser:
 
 
 async def _empty(page: Page) -> None:
-    """Nothing stays of what was done in this window."""
+    """Clear the page's content, headers, cookies, history and cache."""
     await page.goto("about:blank")
     await page.set_extra_http_headers({})
     await page.context.clear_cookies()
@@ -113,12 +119,12 @@ async def _empty(page: Page) -> None:
 
 
 async def faults(page: Page) -> list[str]:
-    """What axe-core finds wrong with the page for people who see, hear or move differently."""
+    """List the accessibility violations that axe-core finds on a page."""
     return list(await page.evaluate(_FAULTS))
 
 
 async def overflow(page: Page) -> int:
-    """How many pixels the page is wider than its window: then one has to scroll sideways."""
+    """Return how many pixels wider than the viewport the page is."""
     return int(
         await page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
     )
@@ -126,28 +132,32 @@ async def overflow(page: Page) -> int:
 
 @contextmanager
 def running(folder: Path) -> Iterator[str]:
-    """Chromium in the background; gives the address where it is driven. Skips or fails the test where there is none."""
-    # The shell is Chromium without its menus and bars, which are half of the work.
+    """Run Chromium in the background and yield its DevTools URL.
+
+    If Chromium is not installed, the test is skipped, or fails if `CONVENOR_REQUIRE_CHROMIUM=1`.
+    """
+    # The headless shell has no menus or toolbars, which halves the work.
     program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     if program is None:
         if os.environ.get(REQUIRED) == "1":
             pytest.fail(f"There is no chromium on the PATH, and {REQUIRED}=1 asks for it.", pytrace=False)
         pytest.skip("Pages are tested in chromium, and there is none on the PATH. Install it to run this.")
-    # Chromium does not start as root with its protection.
-    root = ("--no-sandbox",) if os.geteuid() == 0 else ()
+    # Chromium refuses to run as root with its sandbox enabled.
+    root_options = ("--no-sandbox",) if os.geteuid() == 0 else ()
     process = subprocess.Popen(
-        [program, *_OPTIONS, *root, "--remote-debugging-port=0", f"--user-data-dir={folder}"],
+        [program, *_OPTIONS, *root_options, "--remote-debugging-port=0", f"--user-data-dir={folder}"],
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,
-        process_group=0,  # Debian starts it by a script. Ending that alone would leave the browser running.
+        # Debian uses a wrapper script, and killing only the script would leave the browser running.
+        process_group=0,
     )
     try:
-        port, ends = folder / "DevToolsActivePort", time.monotonic() + _PATIENCE
-        while not (port.exists() and port.read_text().strip()):
+        port_file, deadline = folder / "DevToolsActivePort", time.monotonic() + _PATIENCE
+        while not (port_file.exists() and port_file.read_text().strip()):
             assert process.poll() is None, "chromium ended at once"
-            assert time.monotonic() < ends, "chromium does not start"
+            assert time.monotonic() < deadline, "chromium does not start"
             time.sleep(0.05)
-        yield f"http://127.0.0.1:{port.read_text().split()[0]}"
+        yield f"http://127.0.0.1:{port_file.read_text().split()[0]}"
     finally:
         with suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGTERM)

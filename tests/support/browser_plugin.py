@@ -15,20 +15,23 @@ if TYPE_CHECKING:
 
 @pytest_asyncio.fixture(scope="session", loop_scope="session")
 async def browser(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Browser]:
-    """A browser to read pages in (tests/support/browser.py)."""
+    """Provide the session's browser."""
     from playwright.async_api import async_playwright
 
     from tests.support.browser import Browser, running
 
-    with running(tmp_path_factory.mktemp("chromium")) as address:
+    with running(tmp_path_factory.mktemp("chromium")) as devtools_url:
         async with async_playwright() as driver:
-            yield Browser(await driver.chromium.connect_over_cdp(address))
+            yield Browser(await driver.chromium.connect_over_cdp(devtools_url))
 
 
 @pytest.fixture
 def _function_scoped_runner(_function_scoped_runner: Runner, request: pytest.FixtureRequest) -> Runner:
-    """pytest-asyncio runs a test and its fixtures by this. Playwright's driver starts once, and belongs to one event
-    loop. So a test with a browser runs in that loop, with all its fixtures. Each other test has its own."""
+    """Run browser tests and their fixtures in the session's event loop.
+
+    This overrides a fixture of pytest-asyncio. Playwright's driver starts once and is bound to one loop.
+    Other tests keep a loop of their own.
+    """
     if "browser" not in request.fixturenames:
         return _function_scoped_runner
     runner: Runner = request.getfixturevalue("_session_scoped_runner")

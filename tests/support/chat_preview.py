@@ -1,6 +1,7 @@
-"""A channel as Slack and Discord show it on a phone: HTML made of what the platforms really get.
+"""An HTML preview of a Slack or Discord channel on a phone, built from the real payloads.
 
-Sizes and colours follow their apps. It is for measuring how much room messages take, and for looking at them.
+Sizes and colours follow the vendors' apps. The preview is used to measure the height of messages and to
+inspect them.
 """
 
 from __future__ import annotations
@@ -58,31 +59,39 @@ _SERIES: Final = ("#1264a3", "#e8912d", "#868686")
 
 
 def channel(platform: str, messages: Iterable[tuple[datetime, MessageContent]], now: datetime) -> str:
-    """`messages`: each with when it was posted, the oldest first. Use it with `STYLE`, in a window of `WIDTH`."""
-    drawn, day = [], None
-    for at, view in messages:
-        if at.date() != day:
-            day = at.date()
-            drawn.append(f'<p class="day">{at:%A}, {at.day} {at:%B}</p>')
-        author = f'<header><b>Convenor</b><span class="app">APP</span><small>{at:%H:%M}</small></header>'
-        body = _on_slack(view, now) if platform == "slack" else _on_discord(view, now)
-        drawn.append(f'<div class="message"><b class="avatar">C</b><div>{author}{body}</div></div>')
-    return f'<div class="channel {platform}">{"".join(drawn)}</div>'
+    """Render a channel as HTML, to be shown with `STYLE` in a viewport `WIDTH` pixels wide.
+
+    Args:
+        platform: "slack" or "discord".
+        messages: Each message with the time it was posted, oldest first.
+        now: The time that relative dates refer to.
+    """
+    html, day = [], None
+    for posted_at, content in messages:
+        if posted_at.date() != day:
+            day = posted_at.date()
+            html.append(f'<p class="day">{posted_at:%A}, {posted_at.day} {posted_at:%B}</p>')
+        author = (
+            f'<header><b>Convenor</b><span class="app">APP</span><small>{posted_at:%H:%M}</small></header>'
+        )
+        body = _on_slack(content, now) if platform == "slack" else _on_discord(content, now)
+        html.append(f'<div class="message"><b class="avatar">C</b><div>{author}{body}</div></div>')
+    return f'<div class="channel {platform}">{"".join(html)}</div>'
 
 
 def _row(controls: Iterable[tuple[str, bool]]) -> str:
-    """Each has its label, and whether it is a menu."""
-    drawn = (
+    """Render a row of controls, each given as its label and whether it is a menu."""
+    html = (
         f'<span class="{"menu" * is_menu}">{escape(label)}{" ▾" * is_menu}</span>'
         for label, is_menu in controls
     )
-    return f'<div class="row">{"".join(drawn)}</div>'
+    return f'<div class="row">{"".join(html)}</div>'
 
 
 def _on_slack(view: MessageContent, now: datetime) -> str:
     (page,) = slack_pages.posted(view, 1)
     reply = '<small class="thread">replied to a thread</small>' if view.answers else ""
-    return f'{reply}<div class="blocks">{"".join(_block(each, now) for each in page.blocks)}</div>'
+    return f'{reply}<div class="blocks">{"".join(_block(block, now) for block in page.blocks)}</div>'
 
 
 def _block(block: Json, now: datetime) -> str:
@@ -95,8 +104,8 @@ def _block(block: Json, now: datetime) -> str:
             return f"<small>{_mrkdwn(block['elements'][0]['text'], now)}</small>"
         case "actions":
             return _row(
-                ((each.get("text") or each["placeholder"])["text"], "options" in each)
-                for each in block["elements"]
+                ((element.get("text") or element["placeholder"])["text"], "options" in element)
+                for element in block["elements"]
             )
         case _:
             return f"<b>{escape(block['title'])}</b>{_chart(block['chart'])}"
@@ -104,42 +113,45 @@ def _block(block: Json, now: datetime) -> str:
 
 def _chart(chart: Json) -> str:
     series = list(zip(chart["series"], _SERIES, strict=False))
-    most = max(point["value"] for each, _ in series for point in each["data"])
+    max_value = max(point["value"] for line, _ in series for point in line["data"])
 
-    def bars_of(at: int) -> str:
-        heights = ((70 * each["data"][at]["value"] // most, colour) for each, colour in series)
+    def render_bars(index: int) -> str:
+        heights = ((70 * line["data"][index]["value"] // max_value, color) for line, color in series)
         return "".join(
-            f'<i style="height: {height}px; background: {colour}"></i>' for height, colour in heights
+            f'<i style="height: {height}px; background: {color}"></i>' for height, color in heights
         )
 
     columns = (
-        f"<div>{bars_of(at)}<small>{escape(name)}</small></div>"
-        for at, name in enumerate(chart["axis_config"]["categories"])
+        f"<div>{render_bars(index)}<small>{escape(name)}</small></div>"
+        for index, name in enumerate(chart["axis_config"]["categories"])
     )
     legend = " ".join(
-        f'<span style="color: {colour}">■</span> {escape(each["name"])}' for each, colour in series
+        f'<span style="color: {color}">■</span> {escape(line["name"])}' for line, color in series
     )
     return f'<div class="chart">{"".join(columns)}</div><small>{legend}</small>'
 
 
 def _mrkdwn(text: str, now: datetime) -> str:
-    """It comes escaped as HTML is."""
+    """Convert Slack mrkdwn, which is already HTML-escaped, to HTML."""
 
-    def date(found: re.Match[str]) -> str:
-        at = datetime.fromtimestamp(int(found[1]), UTC)
-        near = {-1: "yesterday", 0: "today", 1: "tomorrow"}.get((at.date() - now.date()).days)
-        return found[2].format(date_short_pretty=near or f"{at:%b} {at.day}", time=f"{at:%H:%M}")
+    def format_date(match: re.Match[str]) -> str:
+        when = datetime.fromtimestamp(int(match[1]), UTC)
+        relative_day = {-1: "yesterday", 0: "today", 1: "tomorrow"}.get((when.date() - now.date()).days)
+        return match[2].format(
+            date_short_pretty=relative_day or f"{when:%b} {when.day}", time=f"{when:%H:%M}"
+        )
 
-    text = re.sub(r"<!date\^(\d+)\^([^|]*)\|[^>]*>", date, text)
+    text = re.sub(r"<!date\^(\d+)\^([^|]*)\|[^>]*>", format_date, text)
     text = re.sub(r"<(?:https[^|]*\|([^>]*)|(@[^>]*))>", r"<a>\1\2</a>", text)
     return re.sub(r"\*([^*\n]+)\*", r"<b>\1</b>", text).replace("\n", "<br>")
 
 
 def _on_discord(view: MessageContent, now: datetime) -> str:
-    (frame,) = components_of(discord_rendering.posted(view, 1).view())
-    colour = frame.get("accent_color")
-    line = f"border-left: 4px solid #{colour:06x}" if colour else ""
-    return f'<div class="blocks" style="{line}">{"".join(_component(each, now) for each in frame["components"])}</div>'
+    (container,) = components_of(discord_rendering.posted(view, 1).view())
+    color = container.get("accent_color")
+    border = f"border-left: 4px solid #{color:06x}" if color else ""
+    body = "".join(_component(component, now) for component in container["components"])
+    return f'<div class="blocks" style="{border}">{body}</div>'
 
 
 def _component(component: Json, now: datetime) -> str:
@@ -148,28 +160,28 @@ def _component(component: Json, now: datetime) -> str:
             return f"<div>{''.join(_markdown(line, now) for line in component['content'].splitlines())}</div>"
         case ComponentType.action_row:
             return _row(
-                (each.get("label") or each["placeholder"], "options" in each)
-                for each in component["components"]
+                (control.get("label") or control["placeholder"], "options" in control)
+                for control in component["components"]
             )
         case ComponentType.media_gallery:
             picture = result_bars.drawn(component["items"][0]["media"]["url"].removeprefix("attachment://"))
             return f'<img src="data:image/png;base64,{b64encode(picture).decode()}">'
         case _:
-            return "<div></div>"  # A separator: one more gap.
+            return "<div></div>"  # A separator only adds a gap.
 
 
 def _markdown(line: str, now: datetime) -> str:
-    def date(found: re.Match[str]) -> str:
-        at = datetime.fromtimestamp(int(found[1]), UTC)
-        if found[2] != "R":
-            return f"{at.day} {at:%B %Y %H:%M}"
-        hours = round((at - now).total_seconds() / 3600)
-        length = f"{abs(hours)} hours" if abs(hours) < 36 else f"{round(abs(hours) / 24)} days"
-        length = length if hours else f"{abs(at - now).seconds // 60} minutes"
-        return f"in {length}" if at >= now else f"{length} ago"
+    def format_date(match: re.Match[str]) -> str:
+        when = datetime.fromtimestamp(int(match[1]), UTC)
+        if match[2] != "R":
+            return f"{when.day} {when:%B %Y %H:%M}"
+        hours = round((when - now).total_seconds() / 3600)
+        duration = f"{abs(hours)} hours" if abs(hours) < 36 else f"{round(abs(hours) / 24)} days"
+        duration = duration if hours else f"{abs(when - now).seconds // 60} minutes"
+        return f"in {duration}" if when >= now else f"{duration} ago"
 
     tag = {"###": "h3", "-#": "small"}.get(line.partition(" ")[0], "p")
-    text = re.sub(r"<t:(\d+):(\w)>", date, line if tag == "p" else line.partition(" ")[2])
+    text = re.sub(r"<t:(\d+):(\w)>", format_date, line if tag == "p" else line.partition(" ")[2])
     text = re.sub(r"\[([^\]]*)\]\([^)]*\)|&lt;(@\w+)&gt;", r"<a>\1\2</a>", escape(text))
     text = re.sub(r"\\(.)", r"\1", re.sub(r"\*\*([^*]+)\*\*", r"<b>\1</b>", text))
     return f"<{tag}>{text}</{tag}>"

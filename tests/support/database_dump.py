@@ -15,6 +15,8 @@ from tests.support.harness import World
 
 @frozen
 class Cell:
+    """One value in the database, with its table, column and row."""
+
     table: str
     column: str
     row: dict[str, Any]
@@ -27,7 +29,7 @@ def _all_of(table: sa.Table) -> Any:
 
 
 def dump(tx: UnitOfWork) -> list[Cell]:
-    """Every cell of every table."""
+    """Return every cell of every table."""
     cells: list[Cell] = []
     for table in metadata.tables.values():
         names = [column.name for column in table.columns]
@@ -38,9 +40,10 @@ def dump(tx: UnitOfWork) -> list[Cell]:
 
 
 def holding(cells: list[Cell], wanted: str) -> set[tuple[str, str]]:
-    """Where a text stands: in which tables, in which columns."""
+    """Return the (table, column) pairs in which a lower-case text occurs, ignoring the cells' case."""
     return {(cell.table, cell.column) for cell in cells if wanted in str(cell.value).casefold()}
 
 
 async def tables(world: World) -> list[Cell]:
+    """Return every cell of a world's database."""
     return await world.reads(dump)

@@ -1,5 +1,7 @@
-"""SQLAlchemy keeps compiled queries, but compiles each CREATE anew. For SQLite that takes longer than making the
-tables. From the import of this module on, the text for each table and index is kept."""
+"""A cache for compiled CREATE TABLE and CREATE INDEX statements on SQLite, enabled by importing this module.
+
+SQLAlchemy caches compiled queries but not DDL. On SQLite, compiling takes longer than creating the tables.
+"""
 
 from __future__ import annotations
 
@@ -12,13 +14,13 @@ from sqlalchemy.schema import CreateIndex, CreateTable
 from sqlalchemy.sql.compiler import DDLCompiler
 
 _KEPT: WeakKeyDictionary[Table | Index, dict[tuple[str, ...], str]] = WeakKeyDictionary()
-"""By the names of the columns: a test may add one."""
+"""Compiled statements, keyed by column names as well, because a test may add a column."""
 
 
 @compiles(CreateTable, "sqlite")
 @compiles(CreateIndex, "sqlite")
 def _compiled_once(create: CreateTable | CreateIndex, compiler: DDLCompiler, **options: Any) -> str:
-    kept, columns = _KEPT.setdefault(create.element, {}), tuple(create.element.columns.keys())
-    if columns not in kept:
-        kept[columns] = getattr(compiler, f"visit_{create.__visit_name__}")(create, **options)
-    return kept[columns]
+    cached, columns = _KEPT.setdefault(create.element, {}), tuple(create.element.columns.keys())
+    if columns not in cached:
+        cached[columns] = getattr(compiler, f"visit_{create.__visit_name__}")(create, **options)
+    return cached[columns]

@@ -1,8 +1,7 @@
-"""The surface book, and what Convenor shows written the way of the book, to hold one against the other.
+"""Compare the bot's messages and forms with the reference views in `expected_views.md`.
 
-The book is `expected_views.md`. In a test:
-
-    as_in_book("poll-yesno", world.stage.post("P-1"), question="Send it?", closes="Tue 8 Dec, 12:00", n=7, ...)
+Example:
+    assert_matches_view("poll-yesno", world.get_message("P-1"), question="Send it?", n=7, ...)
 """
 
 from __future__ import annotations
@@ -57,31 +56,33 @@ THEIRS |= frozenset(("a1", "a2", "a3", "why", "cancelled"))
 _PLACEHOLDER = re.compile(r"\{(\w+)(?::\w+)?\}")
 _WORD = re.compile(r"[^\W_][\w’'-]*")
 _FEW = 3
-"""Words more than 1.4 times as many, so that short texts have room."""
+"""Words that a translation may have beyond 1.4 times the English count, so that short texts are not too tight."""
 _DATE = re.compile(r"<!date\^[^>]*>|<t:\d+(?::\w)?>")
 
 
 @frozen
 class Surface:
+    """One reference view from `expected_views.md`."""
+
     lines: tuple[str, ...]
     words: int
-    """As many as it may have at most, without what people wrote."""
+    """The word limit, excluding text that users wrote."""
 
 
 @cache
 def surfaces() -> dict[str, Surface]:
-    """All blocks of the book by name."""
-    found: dict[str, Surface] = {}
+    """Parse `expected_views.md` and return its views by name."""
+    views: dict[str, Surface] = {}
     text = BOOK.read_text(encoding="utf-8")
     for name, options, body in re.findall(r"^```surface (\S+)(.*)\n((?:.*\n)*?)```$", text, re.MULTILINE):
-        budget = re.search(r"words=(\d+)", options)
+        limit = re.search(r"words=(\d+)", options)
         lines = tuple(line for line in body.splitlines() if line)
-        found[name] = Surface(lines, int(budget[1]) if budget else 10_000)
-    return found
+        views[name] = Surface(lines, int(limit[1]) if limit else 10_000)
+    return views
 
 
 def menu_of_languages() -> str:
-    """All that we speak, as a menu lists them: the book names two."""
+    """Format the options of a menu of all supported languages. The reference views list only two."""
     return "=" + "; ".join(
         format_text(verbatim(get_native_name(code)), UserLocale(), PlainMarkup()) for code in list_languages()
     )
@@ -95,31 +96,39 @@ def as_in_book(
     change: Mapping[str, str] = {},
     **values: object,
 ) -> None:
-    """What is `shown` reads as the book has it, with these values in the place of its placeholders, and has no more
-    words on Slack and Discord than it may. `change` has words of the book that are others here: {"7 yes": "2 yes"}."""
-    book = surfaces()[surface]
-    expected = [_filled(line, values) for line in book.lines]
+    """Assert that content matches a reference view and respects its word limit on Slack and Discord.
+
+    Args:
+        name: The name of the view in `expected_views.md`.
+        content: The blocks, reply, message or form to check.
+        replacements: Text to replace in the reference view, such as `{"7 yes": "2 yes"}`.
+        **values: Values for the view's placeholders.
+    """
+    view = surfaces()[surface]
+    expected = [_filled(line, values) for line in view.lines]
     for old, new in change.items():
-        assert any(old in line for line in expected), f"{old!r} does not stand in {surface}"
+        assert any(old in line for line in expected), f"{old!r} is not in {surface}"
         expected = [changed for line in expected if (changed := line.replace(old, new))]
     assert written(shown) == expected
-    theirs = [str(value) for key, value in values.items() if key in THEIRS]
+    user_texts = [str(value) for key, value in values.items() if key in THEIRS]
     for platform, texts in payloads(shown).items():
-        assert words(texts, theirs) <= book.words, f"too many words on {platform}"
+        assert words(texts, user_texts) <= view.words, f"too many words on {platform}"
     _is_short_in_each_language(shown)
 
 
 def _is_short_in_each_language(shown: Sequence[Block] | Reply | MessageContent | Form) -> None:
-    """Cards stay short: other languages have 1.4 times the words of English at most. Chinese has no blanks between
-    words, and as many characters at most."""
+    """Assert that no translation has more than about 1.4 times as many words as the English text.
+
+    Chinese has no spaces between words, so it is limited to the number of characters in English.
+    """
     english = " ".join(written(shown))
     for language in list_languages()[1:]:
-        said = " ".join(written(_in_language(shown, language)))
+        translated = " ".join(written(_in_language(shown, language)))
         if language == "zh":
-            assert len(said) <= len(english), said
+            assert len(translated) <= len(english), translated
         else:
-            most = 1.4 * len(_WORD.findall(english)) + _FEW
-            assert len(_WORD.findall(said)) <= most, f"too many words in {language}: {said}"
+            max_words = 1.4 * len(_WORD.findall(english)) + _FEW
+            assert len(_WORD.findall(translated)) <= max_words, f"too many words in {language}: {translated}"
 
 
 def _in_language(
@@ -131,15 +140,15 @@ def _in_language(
 
 
 def _filled(line: str, values: dict[str, object]) -> str:
-    return _PLACEHOLDER.sub(lambda found: str(values[found[1]]), line)
+    return _PLACEHOLDER.sub(lambda match: str(values[match[1]]), line)
 
 
-# What is shown, the way of the book
+# Rendering in the notation of expected_views.md
 
 
 @frozen
 class _Marks(PlainMarkup):
-    """Bold words between stars, hints between ticks."""
+    """Markup with bold text between asterisks and code between backticks."""
 
     def bold(self, written: str) -> str:
         return f"**{written}**"
@@ -164,11 +173,11 @@ _MARKS = _Marks()
 
 
 def written(shown: Sequence[Block] | Reply | MessageContent | Form) -> list[str]:
-    """In the notation of the book, a line each, without empty lines."""
+    """Render content in the notation of `expected_views.md`, as a list of non-empty lines."""
     if isinstance(shown, Form):
         return [line for line in _form(shown) if line]
-    blocks, reader = _parts(shown)
-    lines = "\n".join(_block(block, reader) for block in to_chat_blocks(blocks))
+    blocks, locale = _parts(shown)
+    lines = "\n".join(_block(block, locale) for block in to_chat_blocks(blocks))
     return [line for line in lines.splitlines() if line]
 
 
@@ -179,31 +188,31 @@ def _parts(shown: Sequence[Block] | Reply | MessageContent) -> tuple[Sequence[Bl
 
 
 def _block(block: InChat, reader: UserLocale) -> str:
-    def line(words: LazyText) -> str:
-        return format_text(words, reader, _MARKS)
+    def render_text(text: LazyText) -> str:
+        return format_text(text, reader, _MARKS)
 
     match block:
         case Heading():
-            return f"# {line(block.text)}"
+            return f"# {render_text(block.text)}"
         case Paragraph():
-            return line(block.text)
+            return render_text(block.text)
         case Footnote():
-            return f"-# {' '.join(filter(None, (line(block.text), block.id)))}"
+            return f"-# {' '.join(filter(None, (render_text(block.text), block.id)))}"
         case StatusLine():
-            return line(block.marked)
+            return render_text(block.marked)
         case FieldList() | Breakdown() | Table():
-            return "\n".join(rows(block, line))
+            return "\n".join(rows(block, render_text))
         case Quote(copied=True):
-            return line(block.text)
+            return render_text(block.text)
         case Quote():
-            return f"> {line(quoted(block))}"
+            return f"> {render_text(quoted(block))}"
         case Divider():
             return "---"
         case ButtonRow():
-            return " ".join(f"[{_sign(button)}{line(button.label)}]" for button in block.buttons)
+            return " ".join(f"[{_sign(button)}{render_text(button.label)}]" for button in block.buttons)
         case Select():
-            options = "; ".join(line(option.label) for option in block.options)
-            return f"[[{line(block.label)}|{options}]]"
+            options = "; ".join(render_text(option.label) for option in block.options)
+            return f"[[{render_text(block.label)}|{options}]]"
         case _:
             assert_never(block)
 
@@ -216,66 +225,69 @@ _INPUTS = {FieldType.SEVERAL: "menu+"}
 
 
 def _form(form: Form) -> Iterator[str]:
-    def line(words: LazyText) -> str:
-        return format_text(words, form.reader, _MARKS)
+    def render_text(text: LazyText) -> str:
+        return format_text(text, form.reader, _MARKS)
 
-    yield " | ".join(("= " + line(form.title), *((line(form.question),) if form.question else ())))
+    yield " | ".join(
+        ("= " + render_text(form.title), *((render_text(form.question),) if form.question else ()))
+    )
     for field in form.fields:
-        yield f"{line(field.label)}{'*' if field.required else ''}: <{_input(field, line)}>"
+        yield f"{render_text(field.label)}{'*' if field.required else ''}: <{_input(field, render_text)}>"
         if field.hint is not None:
-            yield f"? {line(field.hint)}"
-    yield f"> {line(form.submit)}"
+            yield f"? {render_text(field.hint)}"
+    yield f"> {render_text(form.submit)}"
 
 
 def _input(field: FormField, line: Callable[[LazyText], str]) -> str:
     name = _INPUTS.get(field.input, field.input.value)
     if not field.choices:
         return name
-    single = field.input in (FieldType.MENU, FieldType.RADIO)
+    is_single_choice = field.input in (FieldType.MENU, FieldType.RADIO)
     choices = (
-        ("=" if single and one.value == field.value else "") + line(one.label) for one in field.choices
+        ("=" if is_single_choice and choice.value == field.value else "") + line(choice.label)
+        for choice in field.choices
     )
     return f"{name}: {'; '.join(choices)}"
 
 
-# What is sent
+# Platform payloads
 
 
 def payloads(shown: Sequence[Block] | Reply | MessageContent | Form) -> dict[str, list[str]]:
-    """All texts that people read in the message, by platform."""
+    """Return the visible strings in the Slack and Discord payloads of content, by platform."""
     if isinstance(shown, Form):
         return {
             "slack": _texts(form_view(shown, Origin("slack:T1/C1"))),
             "discord": _texts(modal(shown).to_dict()),
         }
-    blocks, reader = _parts(shown)
-    view = MessageContent(tuple(blocks), reader, "n")
+    blocks, locale = _parts(shown)
+    message = MessageContent(tuple(blocks), locale, "n")
     return {
-        "slack": _texts(render(blocks, reader).blocks),
-        "discord": _texts(components_of(posted(view, 1).view())),
+        "slack": _texts(render(blocks, locale).blocks),
+        "discord": _texts(components_of(posted(message, 1).view())),
     }
 
 
 _READ = ("text", "content", "label", "placeholder", "description", "title")
 _UNCOUNTED = ("options", "close", "items", "series")
-"""Menus that are closed, what describes a picture, and the points of a chart: its names are counted once."""
+"""Keys of closed menus, the cancel button, image descriptions and chart data. Chart categories count once."""
 
 
 def _texts(part: object) -> list[str]:
-    """Every string that is shown, without what stands in every window and in menus that are closed."""
+    """List the visible strings in part of a payload, except those under ignored keys."""
     if isinstance(part, dict):
         if "categories" in part:
             return list(part["categories"])
-        shown = [value for key, value in part.items() if key in _READ and isinstance(value, str)]
-        return shown + [
+        visible = [value for key, value in part.items() if key in _READ and isinstance(value, str)]
+        return visible + [
             text for key, value in part.items() if key not in _UNCOUNTED for text in _texts(value)
         ]
-    return [text for each in part for text in _texts(each)] if isinstance(part, list | tuple) else []
+    return [text for item in part for text in _texts(item)] if isinstance(part, list | tuple) else []
 
 
 def words(texts: Sequence[str], theirs: Sequence[str] = ()) -> int:
-    """How many words of our own these are."""
+    """Count the words in texts, excluding those that users wrote."""
     text = _DATE.sub("8 Dec 12h", " ".join(texts).replace("\\", ""))
-    for said in sorted(theirs, key=len, reverse=True):
-        text = text.replace(said, " ")
+    for user_text in sorted(theirs, key=len, reverse=True):
+        text = text.replace(user_text, " ")
     return len(_WORD.findall(text))

@@ -1,4 +1,4 @@
-"""A platform that fails as platforms do: for tests of the dispatcher."""
+"""A gateway with scripted failures, for tests of the outbox dispatcher."""
 
 from __future__ import annotations
 
@@ -19,89 +19,95 @@ from bot.rendering.plain_text import render_plain_text
 def refused(
     retry_after: float | None = None, *, permanent: bool = False, alone: bool = False
 ) -> GatewayError:
-    """The platform said no: nothing was sent."""
+    """Build the error for a message that the platform rejected, so that nothing was sent."""
     return GatewayError("no", retry_after=retry_after, permanent=permanent, alone=alone)
 
 
 def away(fate: DeliveryOutcome = DeliveryOutcome.NOT_SENT) -> GatewayError:
-    """There is no platform."""
+    """Build the error for a platform that cannot be reached."""
     return GatewayError("no route", fate=fate, away=True)
 
 
 class Arrived(Exception):
-    """It was posted, and the answer got lost."""
+    """A scripted failure in which the message is posted but the response is lost."""
 
 
 class Vanished(Exception):
-    """It got lost, and nobody can know."""
+    """A scripted failure in which the message is not posted, and the sender cannot tell."""
 
 
 @dataclass(slots=True)
 class Faulty(RecordingGateway):
-    """Keeps what is said; what is in `faults` happens first, by channel, one for each try."""
+    """A recording gateway that first raises the failures queued for a channel, one per attempt."""
 
     faults: dict[str, deque[Exception]] = field(default_factory=dict)
     down: GatewayError | None = None
-    """What everything meets while the platform is away."""
+    """The error that every post, edit and connectivity check raises while it is set."""
     asked: int = 0
-    """How often somebody wanted to know whether it is back."""
+    """The number of connectivity checks."""
     searchable: bool = True
     incomplete: bool = False
-    """Whether only the first part is found of what arrived."""
+    """Whether a search finds only the first part of a delivered message."""
     tries: list[str] = field(default_factory=list)
-    """The channel of each try to post or edit."""
+    """The channel of each attempt to post or edit."""
     posted: list[str] = field(default_factory=list)
-    """What was posted, in order; something said twice stands twice."""
+    """The text of each posted message, in order, including duplicates."""
     edits: list[str] = field(default_factory=list)
     looked: list[datetime] = field(default_factory=list)
-    """Around which moments it was looked for messages."""
+    """The time around which each search for a message looked."""
     meanwhile: Callable[[ChannelRef], Awaitable[None]] | None = None
-    """What happens while a message is on its way."""
+    """A hook that is awaited during each attempt, while the message is in flight."""
 
     def fails(self, *faults: Exception, channel: str = "main") -> None:
+        """Queue failures for the next attempts in a channel. A `TimeoutError` makes the attempt hang."""
         self.faults.setdefault(channel, deque()).extend(faults)
 
     async def reach(self, place: str) -> None:
+        """Count the connectivity check, and fail during an outage."""
         self.asked += 1
         if self.down is not None:
             raise self.down
 
     async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
-        fault = await self._try(channel)
-        if isinstance(fault, Vanished):
+        """Post a message, subject to the next queued failure."""
+        failure = await self._try(channel)
+        if isinstance(failure, Vanished):
             raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
         self.posted.append(render_plain_text(view.blocks, view.reader))
         message = await RecordingGateway.post(self, channel, view)
-        if isinstance(fault, Arrived):
+        if isinstance(failure, Arrived):
             raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
         return message
 
     async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
-        fault = await self._try(message.channel)
-        if isinstance(fault, Vanished):
+        """Edit a message, subject to the next queued failure."""
+        failure = await self._try(message.channel)
+        if isinstance(failure, Vanished):
             raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
         self.edits.append(render_plain_text(view.blocks, view.reader))
         return await RecordingGateway.edit(self, message, view)
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+        """Search for a delivered message, as configured by `searchable` and `incomplete`."""
         self.looked.append(around)
         if not self.searchable:
             raise SearchUnsupportedError
-        found = await RecordingGateway.find(self, channel, nonce, around)
-        if found is not None and self.incomplete:
-            raise Incomplete(found)
-        return found
+        message = await RecordingGateway.find(self, channel, nonce, around)
+        if message is not None and self.incomplete:
+            raise Incomplete(message)
+        return message
 
     async def _try(self, channel: ChannelRef) -> Exception | None:
+        """Record an attempt and raise its failure. Lost requests and responses are returned instead."""
         self.tries.append(channel.channel)
         if self.down is not None:
             raise self.down
         if self.meanwhile is not None:
             await self.meanwhile(channel)
-        waiting = self.faults.get(channel.channel)
-        fault = waiting.popleft() if waiting else None
-        if isinstance(fault, asyncio.TimeoutError):
-            await asyncio.Event().wait()  # it never answers
-        if fault is not None and not isinstance(fault, Arrived | Vanished):
-            raise fault
-        return fault
+        queued = self.faults.get(channel.channel)
+        failure = queued.popleft() if queued else None
+        if isinstance(failure, asyncio.TimeoutError):
+            await asyncio.Event().wait()  # Simulate a platform that never responds.
+        if failure is not None and not isinstance(failure, Arrived | Vanished):
+            raise failure
+        return failure

@@ -1,10 +1,11 @@
-"""The program, loaded once and started often: loading it takes ten times as long as most of what tests
-do with it.
+"""A fork server that loads the program once and starts it many times.
 
-A process that has imported everything, and has compiled what most starts need, waits at a socket.
-Each start forks it: the new process gets the words, folder, environment and streams of whoever asked, and does
-what `python -m bot` does from there. It is a process of its own, with its own signals and exit code. What a test
-says of the interpreter's own start (what is imported when, the locale) needs a real start.
+Loading takes ten times as long as most of the commands that tests run. The server imports everything, warms
+the caches and listens on a Unix socket. For each request it forks a child, which takes over the client's
+arguments, working directory, environment and streams, and then behaves like `python -m bot`, with its own
+signals and exit code.
+
+Tests of interpreter start-up itself, such as import order or the locale, need a real subprocess.
 """
 
 from __future__ import annotations
@@ -26,11 +27,11 @@ from pathlib import Path
 
 _LONGEST = 1 << 20
 NOT_ALMIGHTY = "TEST_NOT_ALMIGHTY"
-"""Root may write everywhere. With this in its environment, a process obeys permissions all the same."""
+"""An environment variable that makes a child obey file permissions even when it runs as root."""
 
 
 class Started:
-    """A process that was asked for; its end is told on the line on which it was asked for."""
+    """A child of the fork server. Its exit code arrives on the connection that requested it."""
 
     def __init__(self, line: socket.socket, pid: int) -> None:
         self.pid = pid
@@ -38,7 +39,11 @@ class Started:
         self._line = line
 
     def finish(self, timeout: float | None = None) -> int:
-        """Waits for the end; returns the exit code, below zero for a signal. Raises TimeoutError."""
+        """Block until the process exits and return its exit code, which is negative for a signal.
+
+        Raises:
+            TimeoutError: The process is still running after `timeout` seconds.
+        """
         if self.returncode is None:
             self._line.settimeout(timeout)
             self._ended(self._line.recv(_LONGEST))
@@ -46,6 +51,7 @@ class Started:
         return self.returncode
 
     async def wait(self) -> int:
+        """Wait asynchronously for the process to exit and return its exit code."""
         if self.returncode is None:
             self._line.setblocking(False)
             self._ended(await asyncio.get_running_loop().sock_recv(self._line, _LONGEST))
@@ -53,12 +59,15 @@ class Started:
         return self.returncode
 
     def send_signal(self, number: int) -> None:
+        """Send a signal to the process."""
         os.kill(self.pid, number)
 
     def terminate(self) -> None:
+        """Send SIGTERM to the process."""
         self.send_signal(signal.SIGTERM)
 
     def kill(self) -> None:
+        """Send SIGKILL to the process."""
         self.send_signal(signal.SIGKILL)
 
     def _ended(self, code: bytes) -> None:
@@ -67,29 +76,29 @@ class Started:
 
 
 def serve(address: Path, environment: Mapping[str, str]) -> subprocess.Popen[bytes]:
-    """Starts the process that waits at this socket. It loads when it is first asked, and ends with its input."""
-    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as door:
-        door.bind(str(address))
-        door.listen()
+    """Start a fork server on a socket. It loads the program on first use and exits when its stdin closes."""
+    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
+        listener.bind(str(address))
+        listener.listen()
         return subprocess.Popen(
-            [sys.executable, "-m", "tests.support.fork_server", str(door.fileno())],
+            [sys.executable, "-m", "tests.support.fork_server", str(listener.fileno())],
             cwd=address.parent,
             env=environment,
             stdin=subprocess.PIPE,
-            pass_fds=[door.fileno()],
+            pass_fds=[listener.fileno()],
             start_new_session=True,
         )
 
 
 class Loaded:
-    """Starts the program through the process at this socket, which has this environment."""
+    """A client of the fork server that listens at `address` and was started with `environment`."""
 
     def __init__(self, address: Path, environment: Mapping[str, str]) -> None:
         self._address = str(address)
         self._environment = environment
 
     def can_be(self, environment: Mapping[str, str]) -> bool:
-        """Whether an interpreter would start alike in this environment."""
+        """Return whether a new interpreter in an environment would have the server's locale and settings."""
         return environment.get("LANG", "").endswith(".UTF-8") and all(
             environment.get(name) == self._environment.get(name)
             for name in environment.keys() | self._environment.keys()
@@ -99,15 +108,15 @@ class Loaded:
     def start(
         self, words: Sequence[str], folder: Path, environment: Mapping[str, str], streams: Sequence[int]
     ) -> Started:
-        """`streams` are its standard input, output and error."""
-        line = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        line.connect(self._address)
+        """Start the program with the file descriptors in `streams` as stdin, stdout and stderr."""
+        connection = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        connection.connect(self._address)
         message = json.dumps({"words": words, "folder": str(folder), "environment": dict(environment)})
-        socket.send_fds(line, [message.encode()], streams)
-        return Started(line, json.loads(line.recv(_LONGEST)))
+        socket.send_fds(connection, [message.encode()], streams)
+        return Started(connection, json.loads(connection.recv(_LONGEST)))
 
 
-# The process that waits
+# The server process
 
 
 _NEEDED = (
@@ -143,7 +152,7 @@ _NEEDED = (
 
 
 def _load() -> None:
-    """Statements, patterns and texts are made when they are first used. The demo uses most of them."""
+    """Import the modules, and run the demo to fill the lazy caches of statements, patterns and texts."""
     for module in _NEEDED:
         import_module(module)
     from adapters.console import demo
@@ -153,38 +162,38 @@ def _load() -> None:
 
     with tempfile.TemporaryDirectory() as folder:
         build, clock = fresh(Path(folder)), VirtualClock(demo.START)
-        asyncio.run(demo.show(build, clock, lambda shown: None, pauses=False, bold=False))
+        asyncio.run(demo.show(build, clock, lambda text: None, pauses=False, bold=False))
     of_languages()
 
 
 def _serve(door: socket.socket) -> list[str]:
-    """Returns in each process that it started, with the words; ends itself when nobody is there to ask."""
-    waking, wake = os.pipe()
-    for end in (waking, wake):
-        os.set_blocking(end, False)
-    usual = signal.signal(signal.SIGCHLD, lambda number, frame: None)
-    signal.set_wakeup_fd(wake, warn_on_full_buffer=False)
-    lines: dict[int, socket.socket] = {}
+    """Fork a child for each request until stdin closes. Only the children return, with their arguments."""
+    wakeup_read, wakeup_write = os.pipe()
+    for descriptor in (wakeup_read, wakeup_write):
+        os.set_blocking(descriptor, False)
+    previous_handler = signal.signal(signal.SIGCHLD, lambda number, frame: None)
+    signal.set_wakeup_fd(wakeup_write, warn_on_full_buffer=False)
+    connections: dict[int, socket.socket] = {}
     while True:
-        ready, _, _ = select.select([0, door.fileno(), waking], [], [])
-        if waking in ready:
-            os.read(waking, _LONGEST)
-            _tell_of_ended(lines)
+        ready, _, _ = select.select([0, door.fileno(), wakeup_read], [], [])
+        if wakeup_read in ready:
+            os.read(wakeup_read, _LONGEST)
+            _tell_of_ended(connections)
         if door.fileno() in ready:
-            line, _ = door.accept()
-            message, streams, _, _ = socket.recv_fds(line, _LONGEST, 3)
+            connection, _ = door.accept()
+            message, streams, _, _ = socket.recv_fds(connection, _LONGEST, 3)
             if (pid := os.fork()) == 0:
                 signal.set_wakeup_fd(-1)
-                signal.signal(signal.SIGCHLD, usual)
-                for each in (line, door, *lines.values()):
-                    each.close()
-                for end in (waking, wake):
-                    os.close(end)
+                signal.signal(signal.SIGCHLD, previous_handler)
+                for sock in (connection, door, *connections.values()):
+                    sock.close()
+                for descriptor in (wakeup_read, wakeup_write):
+                    os.close(descriptor)
                 return _become(json.loads(message), streams)
             for stream in streams:
                 os.close(stream)
-            lines[pid] = line
-            line.send(json.dumps(pid).encode())
+            connections[pid] = connection
+            connection.send(json.dumps(pid).encode())
         if 0 in ready:
             sys.exit()
 
@@ -194,39 +203,38 @@ def _tell_of_ended(lines: dict[int, socket.socket]) -> None:
         pid, status = os.waitpid(-1, os.WNOHANG)
         if pid == 0:
             return
-        with lines.pop(pid) as line:
+        with lines.pop(pid) as connection:
             try:
-                line.send(json.dumps(os.waitstatus_to_exitcode(status)).encode())
-            except OSError:  # Nobody waits for it any more.
+                connection.send(json.dumps(os.waitstatus_to_exitcode(status)).encode())
+            except OSError:  # The client has disconnected.
                 continue
 
 
 def _become(message: dict[str, object], streams: Sequence[int]) -> list[str]:
-    words, environment = message["words"], message["environment"]
-    assert isinstance(words, list)
+    arguments, environment = message["words"], message["environment"]
+    assert isinstance(arguments, list)
     assert isinstance(environment, dict)
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(str(message["folder"]))
     if NOT_ALMIGHTY in environment and os.geteuid() == 0:
-        version, none = (ctypes.c_uint32 * 2)(0x20080522), (ctypes.c_uint32 * 6)()
-        assert ctypes.CDLL(None).capset(version, none) == 0
-    tempfile.tempdir = None  # It is looked up again, in this environment.
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # Shells have it ignored in the background.
+        version, no_capabilities = (ctypes.c_uint32 * 2)(0x20080522), (ctypes.c_uint32 * 6)()
+        assert ctypes.CDLL(None).capset(version, no_capabilities) == 0
+    tempfile.tempdir = None  # Look it up again in the new environment.
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # Shells ignore SIGINT in background jobs.
     for number, stream in enumerate(streams):
         os.dup2(stream, number)
         os.close(stream)
-    # Python remembers what kind of file each of its streams was.
+    # Python's stream objects cache the type of their file, so they must be recreated.
     sys.stdin, sys.stdout, sys.stderr = (
         os.fdopen(number, mode, buffering, encoding="utf-8", closefd=False)
         for number, mode, buffering in ((0, "r", -1), (1, "w", -1), (2, "w", 1))
     )
-    return words
+    return arguments
 
 
 def _leave(codes: list[int]) -> None:
-    """The last thing at the end. Python would now free each object that was loaded, which takes longer than most
-    commands."""
+    """Exit without interpreter shutdown, because freeing every object takes longer than most commands."""
     if codes:
         sys.stdout.flush()
         sys.stderr.flush()
@@ -236,16 +244,16 @@ def _leave(codes: list[int]) -> None:
 if __name__ == "__main__":
     _codes: list[int] = []
     atexit.register(_leave, _codes)
-    with socket.socket(fileno=int(sys.argv[1])) as _door:
-        if 0 in select.select([0, _door.fileno()], [], [])[0]:
+    with socket.socket(fileno=int(sys.argv[1])) as _listener:
+        if 0 in select.select([0, _listener.fileno()], [], [])[0]:
             sys.exit()
         _load()
-        _words = _serve(_door)
+        _arguments = _serve(_listener)
     from bot.app.cli import main
 
-    sys.argv = ["convenor", *_words]
+    sys.argv = ["convenor", *_arguments]
     try:
         _codes.append(main())
-    except SystemExit as _ended:  # As argparse ends.
-        _codes += [_ended.code] if isinstance(_ended.code, int) else []
+    except SystemExit as _exit:  # Raised by argparse.
+        _codes += [_exit.code] if isinstance(_exit.code, int) else []
         raise

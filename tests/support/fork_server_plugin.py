@@ -8,5 +8,6 @@ from tests.support.program import share_loaded
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    """Start the fork server in the controller process."""
     if not hasattr(config, "workerinput"):
         share_loaded()

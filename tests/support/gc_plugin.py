@@ -11,10 +11,12 @@ import gc
 
 
 def pytest_configure() -> None:
+    """Disable the garbage collector during test collection."""
     gc.disable()
 
 
 def pytest_collection_finish() -> None:
+    """Freeze all existing objects, and enable the garbage collector with higher thresholds."""
     gc.freeze()
     gc.set_threshold(50_000, 20, 100)
     gc.enable()

@@ -1,11 +1,12 @@
-"""A world to tell stories in: people talk to a real engine on a real database, on a virtual clock.
+"""The test client: actors send commands to a real engine on a real database, with a virtual clock.
 
-async def test_a_poll_closes_itself(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    heard = await ben.says("/member join government")
-    assert heard.ok
-    await world.passes(days=7)
+Example:
+    async def test_member_can_join(world: World) -> None:
+        ana, ben = world.get_actors("ana", "ben")
+        await ana.send('/group create "Tea"')
+        result = await ben.send("/member join government")
+        assert result.ok
+        await world.advance(days=7)
 """
 
 from __future__ import annotations
@@ -34,32 +35,34 @@ from tests.support.platform_limits import check_blocks, check_form
 R = TypeVar("R")
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 PATIENCE = 60.0
-"""Seconds that a test waits at most for what comes at once: machines that test are busy."""
+"""How long to wait for something that should happen immediately. It is generous because CI machines are busy."""
 
 
 class App(Protocol):
-    """A bot as stories need it: `bot.app.bootstrap.App`, or one with fewer features."""
+    """The parts of the application that tests use: `bot.app.bootstrap.App`, or a variant with fewer features."""
 
     store: Store
     engine: Engine[UnitOfWork]
     scheduler: Scheduler[UnitOfWork]
     jobs: StoredJobs
 
-    async def start(self) -> None: ...
+    async def start(self) -> None:
+        """Start the application and resume unfinished work."""
 
-    async def close(self) -> None: ...
+    async def close(self) -> None:
+        """Shut the application down."""
 
 
 Make = Callable[[str, Mapping[str, Gateway], Clock], App]
 
 
 def everything(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
-    """The bot with all its features. Stories are short: their people do in a minute what others do in months."""
+    """Build the application with all features and no quotas, since tests compress months into a minute."""
     return with_budgets(url, gateways, clock, has_budgets=False)
 
 
 def with_budgets(url: str, gateways: Mapping[str, Gateway], clock: Clock, *, has_budgets: bool = True) -> App:
-    """The same as it runs for people, who can do each thing so often a day."""
+    """Build the application with all features and the daily quotas that apply in production."""
     from bot.app.bootstrap import build
 
     return build(url, gateways, clock=clock, card_rest=timedelta(0), has_budgets=has_budgets)
@@ -67,35 +70,38 @@ def with_budgets(url: str, gateways: Mapping[str, Gateway], clock: Clock, *, has
 
 @dataclass(slots=True)
 class Heard:
-    """What came of one step."""
+    """The reply to one test step, and the messages that the bot posted during it."""
 
     step: StepResult
 
     @property
     def ok(self) -> bool:
+        """Whether the command was accepted."""
         return self.step.ok
 
     @property
     def why(self) -> ErrorCode | None:
+        """The error code, or None if the command was accepted."""
         return self.step.code
 
     @property
     def text(self) -> str:
+        """The reply as plain text."""
         return self.step.text
 
     @property
     def posts(self) -> list[str]:
-        """All that the bot posted or edited during the step, newest last."""
+        """The text of every message that was posted or edited during the step, oldest first."""
         return [post.text for post in self.step.posts]
 
     def post(self, channel: str = MAIN) -> str:
-        """The newest text that appeared in the channel during the step (`dm:ana` for a private one)."""
+        """Return the text of the step's last post in a channel. Use `dm:ana` for a direct message."""
         texts = [post.text for post in self.step.posts if post.channel == channel]
-        assert texts, f"nothing was said in {channel}; posts: {self.step.posts}"
+        assert texts, f"nothing was posted in {channel}; posts: {self.step.posts}"
         return texts[-1]
 
     def outcome(self, channel: str = MAIN) -> str:
-        """What the card of the poll that ended during the step says of it: "Passed. Yes: 2. No: 1."."""
+        """Return the outcome on the last poll card that changed, such as "Passed. Yes: 2. No: 1."."""
         cards = [
             post.text for post in self.step.posts if post.channel == channel and post.text.startswith("P-")
         ]
@@ -103,84 +109,92 @@ class Heard:
         return " ".join(cards[-1].partition("\n[1]")[0].splitlines()[1:]).lstrip("✓✗! ")
 
     def told(self, name: str) -> list[str]:
-        """What the bot told somebody privately, unasked, during the step."""
+        """List the direct messages that the bot sent to a user during the step, excluding the reply."""
         return [post.text for post in self.step.posts if post.channel == f"dm:{name}"]
 
 
 @dataclass(slots=True)
 class Actor:
+    """A simulated user who sends commands, clicks buttons and submits forms."""
+
     world: World
     name: str
 
     async def says(self, line: str, channel: str = MAIN) -> Heard:
+        """Send a command line in a channel, and deliver the messages that it causes."""
         return Heard(await self.world.stage.says(self.name, line, channel))
 
     async def says_of(self, line: str, *user_groups: UserGroup) -> Heard:
-        """Says something that names user groups, with the platform telling who is in them."""
+        """Send a command line that mentions user groups, whose members the platform reports as given."""
         request = self.request(line)
-        groups = {each.name: each for each in user_groups}
-        known = replace(request.known, mentions={}, user_groups=groups)
-        return Heard(await self.world.stage.asks(self.name, replace(request, known=known)))
+        groups = {group.name: group for group in user_groups}
+        platform_info = replace(request.known, mentions={}, user_groups=groups)
+        return Heard(await self.world.stage.asks(self.name, replace(request, known=platform_info)))
 
     async def whispers(self, line: str) -> Heard:
-        """In a private conversation with the bot."""
+        """Send a command line in a direct message to the bot."""
         return Heard(await self.world.stage.says(self.name, line, DM))
 
     async def presses(self, label: str, on: str = "") -> Heard:
+        """Click the newest visible button with a label, optionally only in messages with the short id `on`."""
         return Heard(await self.world.stage.presses(self.name, label, on))
 
     async def leaves(self) -> Heard:
-        """The channel, the server or the workspace: whatever the platform has."""
+        """Simulate this user leaving the workspace or server."""
         return Heard(await self.world.stage.moves(self.name, f"{self.name} leaves", here=False))
 
     async def gets(self, role: str) -> Heard:
+        """Give this user a platform role, such as "@delegates"."""
         return Heard(await self.world.stage.changes(self.name, f"{self.name} gets {role}", role, has=True))
 
     async def loses(self, role: str) -> Heard:
+        """Remove a platform role from this user."""
         return Heard(await self.world.stage.changes(self.name, f"{self.name} loses {role}", role, has=False))
 
     async def returns(self) -> Heard:
+        """Simulate this user returning to the workspace or server."""
         return Heard(await self.world.stage.moves(self.name, f"{self.name} returns", here=True))
 
     async def opens(self, line: str, channel: str = MAIN) -> Form:
-        """Says something that a form is the answer to."""
-        answer = await self.world.sends(self.request(line, channel))
-        assert isinstance(answer, Form), text_of(answer)
-        return answer
+        """Send a command line that must open a form, and return the form."""
+        response = await self.world.sends(self.request(line, channel))
+        assert isinstance(response, Form), text_of(response)
+        return response
 
     async def fills(self, form: Form, channel: str = MAIN, /, **given: str) -> Heard:
-        """Sends a form back."""
+        """Submit a form with the given field values."""
         return Heard(await self.world.stage.fills(self.name, form, given, where(self.name, channel)))
 
     async def wonders(
         self, path: str, param: str, typed: str = "", channel: str = MAIN, /, **given: str
     ) -> list[str]:
-        """What is suggested for a parameter, given what was typed of it and of others."""
+        """Return the values suggested for a parameter, given its partial text and the other arguments."""
         request = self.world.stage.callers.wonders(self.name, path, given, where(self.name, channel))
         choices = await suggest_values(self.world.app.engine, request, param, typed)
         return [choice.value for choice in choices.items]
 
     def request(self, line: str, channel: str = MAIN, *, id: str = "") -> Request:
-        """What saying something sends, to be sent as it is, or twice, or changed."""
+        """Build the request for a command line without sending it, so that a test can alter or repeat it."""
         request = self.world.stage.callers.says(self.name, line, where(self.name, channel))
         return replace(request, id=id) if id else request
 
 
 @dataclass(slots=True)
 class Strict(Simulation):
-    """A stage on which everything that is shown has to fit every platform (tests/support/platform_limits.py): each
-    message as it was posted and after each edit, and each answer. Without `looks` nothing of it is looked at."""
+    """A simulation that checks every post, edit and reply against the limits in `platform_limits`."""
 
     specs: Callable[[], Mapping[str, CommandSignature]] = field(kw_only=True)
     looks: bool = field(kw_only=True)
+    """Whether the platform limits are checked."""
     answer: Response | None = None
-    """What the last step was answered with."""
+    """The response to the most recent step."""
     _changed: list[Message] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.recorder.on_change = self._changed.append
 
     async def asks(self, name: str, request: Request) -> StepResult:
+        """Run a prepared request as one step, and deliver the messages that it causes."""
         return await self._does(name, request.line, request)
 
     def _step(self, by: str | None, line: str, answer: Response | None) -> StepResult:
@@ -191,27 +205,29 @@ class Strict(Simulation):
         return Simulation._step(self, by, line, answer)
 
     def _look(self, answer: Response | None) -> None:
-        specs = self.specs()
+        signatures = self.specs()
         for message in self._changed:
-            check_blocks(message.view.blocks, message.view.reader, specs)
+            check_blocks(message.view.blocks, message.view.reader, signatures)
         if isinstance(answer, Form):
-            check_form(answer, specs)
+            check_form(answer, signatures)
         elif answer is not None:
-            check_blocks(answer.blocks, answer.reader, specs)
+            check_blocks(answer.blocks, answer.reader, signatures)
 
 
 @dataclass(slots=True)
 class World:
+    """The environment of one test: the application, its database, a virtual clock and a simulated chat."""
+
     url: str
     make: Make = everything
     stage: Strict = field(init=False)
     apps: list[App] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        # On each database a story says the same, so one of them is enough for what platforms can show.
-        looks = self.url.startswith("sqlite")
+        # Output does not depend on the database, so platform limits are checked on SQLite only.
+        checks_limits = self.url.startswith("sqlite")
         self.stage = Strict(
-            self._build, VirtualClock(START), specs=lambda: self.app.engine.specs, looks=looks
+            self._build, VirtualClock(START), specs=lambda: self.app.engine.specs, looks=checks_limits
         )
 
     def _build(self, gateways: Mapping[str, Gateway], clock: Clock) -> App:
@@ -221,56 +237,61 @@ class World:
 
     @property
     def app(self) -> App:
-        """The bot as it runs now."""
+        """The running application. A restart replaces it."""
         return self.apps[-1]
 
     @property
     def now(self) -> datetime:
+        """The current time on the virtual clock."""
         return self.stage.clock.now()
 
     @property
     def answer(self) -> Response:
-        """What the last person who did something was answered with: an answer or a window."""
+        """The reply or form that the most recent step produced."""
         assert self.stage.answer is not None
         return self.stage.answer
 
     def card(self, text: str, channel: str = MAIN) -> MessageContent:
-        """The newest message in the channel that has this text in it, as it stands now."""
-        shown = [
+        """Return the current content of the newest message in a channel that contains a text."""
+        matches = [
             message
             for message in self.stage.recorder.messages.values()
             if self.stage.shown(message.channel) == channel and text in message.text
         ]
-        assert shown, f"nothing in {channel} says {text!r}"
-        return max(shown, key=lambda message: message.order).view
+        assert matches, f"nothing in {channel} contains {text!r}"
+        return max(matches, key=lambda message: message.order).view
 
     def people(self, *names: str) -> list[Actor]:
+        """Return an actor for each name."""
         return [Actor(self, name) for name in names]
 
     def person(self, name: str) -> Actor:
+        """Return the actor with a name. No account or membership is created."""
         return Actor(self, name)
 
     async def sends(self, request: Request) -> Response:
-        """Straight to the engine, without a stage: nothing that it leads to is delivered."""
+        """Pass a request directly to the engine, without delivering the messages that it queues."""
         return await self.app.engine.handle(request)
 
     async def reads(self, look: Callable[[UnitOfWork], R]) -> R:
-        """Looks into the database."""
+        """Run a function in a read-only transaction and return its result."""
         return await self.app.store.read(look)
 
     async def passes(self, **by: float) -> Heard:
-        """Time passes: `await world.passes(days=2, hours=3)`."""
+        """Advance the clock and run the jobs that become due, as in `advance(days=2, hours=3)`."""
         return Heard(await self.stage.passes(timedelta(**by)))
 
     async def passes_until(self, moment: datetime) -> Heard:
+        """Advance the clock to a given time and run the jobs that become due."""
         return Heard(await self.stage.passes(moment - self.now))
 
     async def restarts(self) -> Heard:
+        """Stop the application and start it again on the same database."""
         return Heard(await self.stage.restarts())
 
 
 def text_of(answer: Response) -> str:
-    """An answer in plain text."""
+    """Format a reply or a form as plain text."""
     match answer:
         case Reply():
             return render_plain_reply(answer, answer.reader)

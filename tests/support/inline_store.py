@@ -1,7 +1,8 @@
-"""A store without threads, for stories in which one thing happens after the other.
+"""A store without threads, for tests whose steps run one after another.
 
-Waking another thread for each transaction was two fifths of a story's work. Batches, commits and rollbacks are those of
-the real store. Its threads work in tests marked `threads`, and in each program that a test starts.
+Waking another thread for each transaction took two fifths of a typical test's time. Batching, commits and
+rollbacks are those of the real store. The threads are still exercised by tests marked `threads` and by
+every program that a test starts.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ R = TypeVar("R")
 
 
 class _Borrower(Connection):
-    """Reads with the writer's connection to SQLite. One of its own would read all pages anew after each commit."""
+    """A reader that shares the writer's SQLite connection, to avoid reloading all pages after each commit."""
 
     def __init__(self, database: Database, writer: Connection) -> None:
         super().__init__(database, writer._capabilities, writes=False)
@@ -42,7 +43,7 @@ class _Borrower(Connection):
 
 
 class SameThreadStore(Store):
-    """Runs transactions in the event loop, once all that is ready has had its turn."""
+    """A store that runs transactions in the event loop, after the callbacks that are already ready."""
 
     def _start(self) -> list[threading.Thread]:
         self._reader = Connection(self.database, self.capabilities, writes=False)
@@ -53,23 +54,24 @@ class SameThreadStore(Store):
     def _ask(
         self, queue: _Queue, work: Callable[[UnitOfWork], R], lane: str = "", long: bool = False
     ) -> asyncio.Future[R]:
-        answer = super()._ask(queue, work, lane, long)
-        loop = answer.get_loop()
+        future = super()._ask(queue, work, lane, long)
+        loop = future.get_loop()
         if getattr(loop, "_ready", True):
             loop.call_soon(self._drain, queue)
-        else:  # Nobody else is ready, and a turn of the loop costs as much as a short transaction.
+        else:  # Nothing else is ready, and a loop iteration costs as much as a short transaction.
             self._drain(queue)
-        return answer
+        return future
 
     def _drain(self, queue: _Queue) -> None:
-        if waiting := _waiting(queue):
-            self._run(queue, self._connection if queue is self._writes else self._reader, waiting)
+        if batch := _waiting(queue):
+            self._run(queue, self._connection if queue is self._writes else self._reader, batch)
 
     def _give(self, outcomes: Sequence[_Outcome], promised: bool = False) -> None:
         if not outcomes[0].work.loop.is_closed():
             self._answer(outcomes, promised)
 
     def close(self) -> None:
+        """Run the remaining transactions and close the connections."""
         for queue in (self._writes, self._reads, self._long_reads):
             self._drain(queue)
         super().close()

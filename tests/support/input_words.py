@@ -1,14 +1,11 @@
 """The English words that `typed.toml` may translate, because a declaration or the code looks for them."""
 
 from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator
 from pathlib import Path
-
 from babel import Locale
-
 from bot.framework.params import ChoiceParam
 from bot.framework.signature import get_signature
 from bot.i18n.catalog import list_languages
@@ -18,7 +15,7 @@ from bot.parse.command_finder import map_names
 from commands import FEATURES
 
 ROOT = Path(__file__).parents[2]
-LOOKUPS = re.compile(r"\b(?:keyword_set|EnglishWords|to_english_keywords|spellings|compile_localized)\(")
+LOOKUPS = re.compile(r"\b(?:keyword_set|KeywordSet|to_english_keywords|list_spellings|compile_localized)\(")
 
 
 def list_command_names() -> set[str]:

@@ -1,4 +1,4 @@
-"""A large installation, made in a moment: people do things in one group, and SQL copies it."""
+"""Build a large installation quickly by duplicating one group's rows in SQL."""
 
 from __future__ import annotations
 
@@ -14,14 +14,16 @@ from storage.engine.outbox import OUTBOX, TIMER
 from storage.polls.polls import POLL
 
 _KEYS_OF_OTHERS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.told_in}
-"""Columns with the key or the address of something that is copied, too."""
+"""Columns that hold the key or address of something that is also copied."""
 _WAITS: Final = {TIMER.c.due_at, TIMER.c.held_until}
 _FOR_EVER: Final = "9999-12-31 00:00:00.000000+00:00"
 
 
 def copy(url: str, times: int, tables: Iterable[sa.Table] = metadata.sorted_tables) -> None:
-    """Copies all that is in the database. Each copy of a group has people, channels and cards of its own. Nothing is
-    due in it."""
+    """Insert `times` copies of all rows in the given tables.
+
+    Each copy of a group has its own members, channels and cards. Its jobs never become due.
+    """
     database = Database(url)
     numbers = sa.select(sa.literal(1).label("copy")).cte("numbers", recursive=True)
     numbers = numbers.union_all(sa.select(numbers.c.copy + 1).where(numbers.c.copy < times))
@@ -29,10 +31,10 @@ def copy(url: str, times: int, tables: Iterable[sa.Table] = metadata.sorted_tabl
         if not database.sqlite:
             connection.execute(
                 sa.text("SET LOCAL session_replication_role = replica")
-            )  # No references are checked.
-        apart = max(_last_id(connection, table) for table in metadata.sorted_tables)
+            )  # Disable foreign key checks.
+        id_offset = max(_last_id(connection, table) for table in metadata.sorted_tables)
         for table in tables:
-            values = {each.name: _copied(each, numbers.c.copy * apart) for each in table.c}
+            values = {column.name: _copied(column, numbers.c.copy * id_offset) for column in table.c}
             copied = sa.select(*values.values()).select_from(table.join(numbers, sa.true()))
             connection.execute(sa.insert(table).from_select(list(values), copied, include_defaults=False))
             if not database.sqlite and "id" in table.c and _is_id(table.c.id):
@@ -63,12 +65,18 @@ def _is_id(column: sa.Column[Any]) -> bool:
 
 
 def _makes_unique(column: sa.Column[Any]) -> bool:
-    """Whether it is the last text of a unique rule without any id."""
-    rules: list[Any] = [column.table.primary_key]
-    rules += [each for each in column.table.constraints if isinstance(each, sa.UniqueConstraint)]
-    rules += [each for each in column.table.indexes if each.unique]
-    for rule in rules:
-        texts = [each for each in rule.columns if isinstance(each.type, sa.String | AutoString)]
-        if texts and texts[-1] is column and not any(map(_is_id, rule.columns)):
+    """Return whether a column is the last text column of a unique constraint that contains no id."""
+    constraints: list[Any] = [column.table.primary_key]
+    constraints += [
+        candidate for candidate in column.table.constraints if isinstance(candidate, sa.UniqueConstraint)
+    ]
+    constraints += [candidate for candidate in column.table.indexes if candidate.unique]
+    for constraint in constraints:
+        text_columns = [
+            candidate
+            for candidate in constraint.columns
+            if isinstance(candidate.type, sa.String | AutoString)
+        ]
+        if text_columns and text_columns[-1] is column and not any(map(_is_id, constraint.columns)):
             return True
     return False

@@ -1,4 +1,4 @@
-"""An old group, made in a moment: people do the work of one week, and it is copied into each week before."""
+"""Build an old group quickly by copying one week of activity into earlier weeks."""
 
 from __future__ import annotations
 
@@ -18,15 +18,15 @@ from storage.engine.outbox import OUTBOX, TIMER
 from storage.rotation.turns import HOLDER, TURN
 
 Keys = dict[sa.Table, set[tuple[Any, ...]]]
-"""The primary keys of rows, by their table."""
+"""The primary keys of rows, by table."""
 _PLAYED: Final = 20
-"""Weeks that the story takes at most. Copies lie before them."""
+"""An upper bound on the length of the scenario. The copies are placed before it."""
 _APART: Final = 10_000
-"""More than any id or number of the week. Copies count down, so they are older by their ids, too."""
+"""Larger than any id or number in the original week. Copies count downwards, so their ids are older too."""
 
 
 def keys_in(path: Path) -> Keys:
-    """Of all rows that there are now."""
+    """Return the primary keys of all rows in an SQLite file."""
     with closing(sqlite3.connect(path)) as database:
         return {
             table: set(database.execute(str(sa.select(*table.primary_key).compile())))
@@ -35,17 +35,17 @@ def keys_in(path: Path) -> Keys:
 
 
 def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
-    """Copies the rows that came between `before` and `after`, as they are now, into so many earlier weeks."""
+    """Copy the rows that were added between `before` and `after`, in their current state, into past weeks."""
     added = {table: after[table] - before[table] for table in after if table is not TIMER}
     with closing(sqlite3.connect(path)) as database, database:
         database.row_factory = sqlite3.Row
         for table, keys in added.items():
             insert = f'INSERT INTO "{table.name}" VALUES ({", ".join("?" * len(table.c))})'
             for row in database.execute(f'SELECT * FROM "{table.name}"').fetchall():
-                if tuple(row[each.name] for each in table.primary_key) not in keys:
+                if tuple(row[column.name] for column in table.primary_key) not in keys:
                     continue
                 if table is HOLDER and (row["turn_id"],) not in added[TURN]:
-                    continue  # Else one turn would have hundreds of people.
+                    continue  # Otherwise one turn would have hundreds of holders.
                 changed = _changed(table, row, added)
                 columns = [
                     _earlier(table.c[name], value, weeks) if table.c[name] in changed else [value] * weeks
@@ -55,35 +55,37 @@ def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
 
 
 def _changed(table: sa.Table, row: sqlite3.Row, added: Keys) -> set[sa.Column[Any]]:
-    """The columns in which copies of a row differ: times, ids of what is copied, and what must be unique."""
+    """Return the columns that differ between copies: times, ids of copied rows, and unique values."""
     changed = {OUTBOX.c.subject, ENTRY.c.subject}
     for column in table.c:
         targets = [key.column.table for key in column.foreign_keys] or [table] * (column.name == "id")
         if isinstance(column.type, UtcDateTime) or any(
-            (row[column.name],) in added[each] for each in targets
+            (row[column.name],) in added[target] for target in targets
         ):
             changed.add(column)
-    rules: list[Any] = [each for each in table.indexes if each.unique]
-    rules += [
-        each for each in table.constraints if isinstance(each, sa.UniqueConstraint | sa.PrimaryKeyConstraint)
+    constraints: list[Any] = [index for index in table.indexes if index.unique]
+    constraints += [
+        candidate
+        for candidate in table.constraints
+        if isinstance(candidate, sa.UniqueConstraint | sa.PrimaryKeyConstraint)
     ]
-    for rule in sorted(rules, key=lambda each: len(each.columns)):
-        if changed.isdisjoint(rule.columns):
-            changed.add(min(rule.columns, key=lambda each: bool(each.foreign_keys)))
+    for constraint in sorted(constraints, key=lambda candidate: len(candidate.columns)):
+        if changed.isdisjoint(constraint.columns):
+            changed.add(min(constraint.columns, key=lambda column: bool(column.foreign_keys)))
     return changed
 
 
 def _earlier(column: sa.Column[Any], value: Any, weeks: int) -> list[Any]:
-    """The value in each of the copies."""
-    ago = range(_PLAYED, _PLAYED + weeks)
+    """Return a column's value in each copy."""
+    weeks_ago = range(_PLAYED, _PLAYED + weeks)
     if value is None:
         return [None] * weeks
     if isinstance(column.type, UtcDateTime):
-        return _earlier_moments(value, ago)
-    return [value - week * _APART if isinstance(value, int) else f"{value}~{week}" for week in ago]
+        return _earlier_moments(value, weeks_ago)
+    return [value - week * _APART if isinstance(value, int) else f"{value}~{week}" for week in weeks_ago]
 
 
-@cache  # Most rows have the same few moments.
+@cache  # Most rows share a few timestamps.
 def _earlier_moments(value: str, ago: range) -> list[str]:
-    moment = datetime.fromisoformat(value)
-    return [(moment - timedelta(weeks=week)).isoformat(" ", "microseconds") for week in ago]
+    original = datetime.fromisoformat(value)
+    return [(original - timedelta(weeks=week)).isoformat(" ", "microseconds") for week in ago]

@@ -1,4 +1,4 @@
-"""Features that came after the tests which look at all commands. These tests make room for them by themselves."""
+"""Let the tests that cover all commands accommodate newly added features without being edited."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ KNOWN = {
     "reminder",
     "rota",
 }
-"""The surface book has their entries in menus, and the tests have lines for them. A new feature need not be here."""
+"""Features that the reference views and those tests cover explicitly. A new feature need not be listed."""
 _COMMANDS = {
     handler.command.path: handler.command
     for feature in FEATURES
@@ -40,8 +40,10 @@ _COMMANDS = {
 
 
 def examples() -> Iterator[str]:
-    """The examples of their commands that add or change something, in the order of `Feature.commands`. One may be
-    refused, as it was written for the help."""
+    """Yield the example of each new command that adds or changes something, in declaration order.
+
+    The examples were written for the help text, so some may be rejected.
+    """
     for command in _COMMANDS.values():
         if command.permission.of_people and not command.read_only and not command.confirm.ends_entity:
             example = command.example
@@ -49,14 +51,16 @@ def examples() -> Iterator[str]:
 
 
 def without_their_entries(reply: Reply) -> Reply:
-    """The reply with its menus as the surface book has them."""
+    """Return a reply without the menu options of new features, which the reference views do not list."""
 
-    def known(block: Block) -> Block:
+    def filter_options(block: Block) -> Block:
         if not isinstance(block, Select) or block.path != PICK:
             return block
         return replace(
             block,
-            options=tuple(each for each in block.options if decode_payload(each.value)[0] not in _COMMANDS),
+            options=tuple(
+                option for option in block.options if decode_payload(option.value)[0] not in _COMMANDS
+            ),
         )
 
-    return replace(reply, blocks=tuple(map(known, reply.blocks)))
+    return replace(reply, blocks=tuple(map(filter_options, reply.blocks)))

@@ -28,7 +28,7 @@ GIVEN_UP: Any = (
 
 @dataclass(slots=True)
 class Post:
-    """A bot whose only platform is faulty."""
+    """The sample application with a `FlakyGateway` as its only platform."""
 
     url: str
     gateway: Faulty
@@ -39,13 +39,14 @@ class Post:
     async def says(
         self, subject: str, channel: str = "main", kind: str = "tea call", platform: str = "console"
     ) -> None:
+        """Queue a message for a channel."""
         address = str(ChannelRef(platform, "local", channel))
         await self.room.store.write(
             lambda tx: outbox.enqueue_message(tx, kind, subject, address, self.clock.now())
         )
 
     async def queues(self, count: int, priority: Priority) -> None:
-        """Queue a private message for each of many people."""
+        """Queue a direct message for each of `count` users."""
 
         def queue(tx: UnitOfWork) -> None:
             for number in range(count):
@@ -57,7 +58,7 @@ class Post:
         await self.room.store.write(queue)
 
     async def card(self, group: int = 1) -> None:
-        """Something changes that a card shows."""
+        """Change the data that a group's card shows, and queue the card for posting or editing."""
         address = str(sample_feature.channel())
 
         def change(tx: UnitOfWork) -> None:
@@ -68,7 +69,7 @@ class Post:
         await self.room.store.write(change)
 
     async def after(self, seconds: float = 0) -> None:
-        """Time passes, with everything at its own moment."""
+        """Advance the clock, running each job at its due time."""
         end = self.clock.now() + timedelta(seconds=seconds)
         while (due := await self.room.scheduler.find_next_due()) is not None and due <= end:
             self.clock.move_to(due)
@@ -76,13 +77,17 @@ class Post:
         self.clock.move_to(end)
 
     async def parked(self) -> list[tuple[str, str]]:
-        """What was given up: its subject, and why."""
-        return await self.room.store.read(lambda tx: [(subject, why) for subject, why in tx.exec(GIVEN_UP)])
+        """List the subject and failure reason of each message that was given up."""
+        return await self.room.store.read(
+            lambda tx: [(subject, reason) for subject, reason in tx.exec(GIVEN_UP)]
+        )
 
     async def restarts(self) -> None:
+        """Stop the application and start it again on the same database."""
         await self.room.close()
         self.open()
         await self.room.start()
 
     def open(self) -> None:
+        """Build a new application on the harness's database, without starting it."""
         self.room = sample_feature.build(self.url, {"console": self.gateway}, self.clock, card_rest=self.rest)

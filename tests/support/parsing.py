@@ -16,9 +16,10 @@ PARSER = CommandParser(REGISTRY)
 
 
 def parse(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
-    who, where = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
+    """Parse a command line in a given input language."""
+    account, channel = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
     with reading_in(language):
-        return PARSER.parse(Request("1", who, where, RequestSource.LINE, line=line))
+        return PARSER.parse(Request("1", account, channel, RequestSource.LINE, line=line))
 
 
-SPECS = {path: get_signature(handles.command) for path, handles in Registry(FEATURES).commands.items()}
+SPECS = {path: get_signature(handler.command) for path, handler in REGISTRY.commands.items()}

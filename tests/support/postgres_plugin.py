@@ -37,6 +37,7 @@ _outcomes: Counter[str] = Counter()
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    """Create the session's shared directory, or look it up in a worker."""
     if _is_worker(config):
         folder = Path(vars(config)["workerinput"]["folder"])
     else:
@@ -49,10 +50,12 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
+    """Pass the shared directory to an xdist worker."""
     node.workerinput["folder"] = str(node.config.stash[_FOLDER])
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    """Parametrise `lane` with the databases that a test runs on."""
     if "lane" not in metafunc.fixturenames:
         return
     test = metafunc.definition
@@ -67,6 +70,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Tag the tests that run on PostgreSQL."""
     for item in items:
         assert isinstance(item, pytest.Function)
         lane = item.callspec.params.get("lane") if hasattr(item, "callspec") else None
@@ -75,17 +79,20 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
+    """Count the outcomes of tests on PostgreSQL."""
     if report.when == "call" and _ON_POSTGRES in map(tuple, report.user_properties):
         _outcomes[report.outcome] += 1
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_sessionfinish(session: pytest.Session) -> None:
+    """Fail the session if PostgreSQL is required and no test passed on it."""
     if not _is_worker(session.config) and _is_requirement_unmet(session.config):
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    """Report how many tests ran on which PostgreSQL server."""
     if server := postgres.about(config.stash[_FOLDER]):
         terminalreporter.write_line(f"PostgreSQL lane: {_outcomes.total()} tests on {server}")
     if _is_requirement_unmet(config):
@@ -93,6 +100,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
+    """Clean up the server and the shared directory."""
     if not _is_worker(config):
         postgres.end(config.stash[_FOLDER], config.stash[_WATCHER])
 
@@ -111,11 +119,11 @@ def databases(request: pytest.FixtureRequest) -> Iterator[postgres.Databases]:
     """Provide fresh databases on the session's server, or skip the test if there is no server."""
     Database.folder = request.config.stash[_FOLDER]
     try:
-        found = postgres.Databases(request.config.stash[_FOLDER])
-    except postgres.NoServer as missing:
-        pytest.skip(f"no PostgreSQL: {missing}")
-    yield found
-    found.close()
+        pool = postgres.Databases(request.config.stash[_FOLDER])
+    except postgres.NoServer as error:
+        pytest.skip(f"no PostgreSQL: {error}")
+    yield pool
+    pool.close()
 
 
 @pytest.fixture

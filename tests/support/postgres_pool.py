@@ -1,8 +1,8 @@
-"""Connections to PostgreSQL that one story after the other uses, as through a pooler.
+"""A pool of PostgreSQL connections that consecutive tests reuse.
 
-A new connection costs a new process of the server, which has to read the catalogue of our eighty
-tables and to plan each statement anew: more than most stories cost themselves. Here closing a
-connection hands it back, and the next story gets it with its plans. It is the driver's own connection all the time.
+A new connection needs a new server process, which must load the catalogue of eighty tables and plan each
+statement again. That costs more than most tests do. Here, closing a connection returns it to the pool with
+its prepared statements. Connections remain real psycopg connections throughout.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ _CONNECT, _VERSION = Database.connect, Database.version
 
 
 def cut(connection: psycopg.Connection[Any]) -> bool:
-    """Whether the server has let go of a connection that nobody uses: nothing else does it say unasked."""
+    """Return whether the server has closed an idle connection, the only reason for it to be readable."""
     return connection.pgconn.socket < 0 or bool(select.select([connection.pgconn.socket], [], [], 0)[0])
 
 
 class _Kept(psycopg.Connection[Any]):
     back: list[_Kept] | None = None
-    """Where it rests. None: it is closed like any other."""
+    """The list of idle connections to return to, or None to close normally."""
     lent = True
 
     @property
@@ -37,13 +37,13 @@ class _Kept(psycopg.Connection[Any]):
         return not self.lent or super().closed
 
     def rollback(self) -> None:
-        """The driver would forget all plans, since a table might be gone now. Stories make no tables."""
+        """Roll back without discarding prepared statements, which is safe because tests create no tables."""
         if self.pgconn.transaction_status in (TransactionStatus.INTRANS, TransactionStatus.INERROR):
             self.pgconn.exec_(b"ROLLBACK")
         super().rollback()
 
     def close(self) -> None:
-        """One that broke cannot be used again, nor one that hears notifications (which alone commits by itself)."""
+        """Return to the pool, unless the connection is broken or is a listener (the only user of autocommit)."""
         if not self.lent:
             return
         if self.back is None or self.autocommit or self.pgconn.transaction_status != TransactionStatus.IDLE:
@@ -57,24 +57,26 @@ class _Kept(psycopg.Connection[Any]):
 
 
 class Kept:
-    """Connections to one database."""
+    """Pooled connections to one database."""
 
     def __init__(self) -> None:
         self._resting: dict[bool, list[_Kept]] = {True: [], False: []}
-        """By whether they write."""
+        """Idle connections, by whether they are writers."""
 
     @contextmanager
     def story(self, url: str) -> Iterator[None]:
-        """Meanwhile the connections to this database are kept. It has our tables."""
-        ours = Database(url).url
+        """Pool the connections to a migrated database within this context."""
+        pooled_url = Database(url).url
 
         def connect(database: Database, *, writes: bool) -> Any:
             return (
-                self._connect(database, writes) if database.url == ours else _CONNECT(database, writes=writes)
+                self._connect(database, writes)
+                if database.url == pooled_url
+                else _CONNECT(database, writes=writes)
             )
 
         def version(database: Database) -> str | None:
-            return head_version() if database.url == ours else _VERSION(database)
+            return head_version() if database.url == pooled_url else _VERSION(database)
 
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(psycopg, "connect", _Kept.connect)
@@ -84,24 +86,25 @@ class Kept:
             yield
 
     def _connect(self, database: Database, writes: bool) -> _Kept:
-        resting = self._resting[writes]
+        idle = self._resting[writes]
         while True:
             try:
-                known = resting.pop()
-            except IndexError:  # Threads ask at once.
-                made: _Kept = _CONNECT(database, writes=writes)
-                made.back = resting
-                return made
-            if not cut(known):
-                known.lent = True
-                return known
-            known.end()
+                connection = idle.pop()
+            except IndexError:  # Checking for emptiness first would race with other threads.
+                created: _Kept = _CONNECT(database, writes=writes)
+                created.back = idle
+                return created
+            if not cut(connection):
+                connection.lent = True
+                return connection
+            connection.end()
 
     def resting(self) -> list[int]:
-        """The server's processes behind the connections that nobody uses."""
-        return [each.pgconn.backend_pid for resting in self._resting.values() for each in resting]
+        """List the server process ids of the idle connections."""
+        return [connection.pgconn.backend_pid for idle in self._resting.values() for connection in idle]
 
     def end(self) -> None:
-        for resting in self._resting.values():
-            while resting:
-                resting.pop().end()
+        """Close all idle connections."""
+        for idle in self._resting.values():
+            while idle:
+                idle.pop().end()

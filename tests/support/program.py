@@ -1,4 +1,4 @@
-"""The program itself, as somebody else starts it: in a folder and with a home of its own."""
+"""Run the `convenor` program as a separate process, with its own working and home directory."""
 
 from __future__ import annotations
 
@@ -21,13 +21,12 @@ from tests.support.fork_server import Loaded, Started, serve
 ROOT = Path(__file__).parent.parent.parent
 WORDS = [sys.executable, "-m", "bot"]
 LONGEST = 600
-"""Seconds: only a program that hangs takes so long, however slow the machine is."""
+"""A limit that only a hanging program reaches, however slow the machine is."""
 _SOCKET = "TEST_PROGRAM_SOCKET"
 
 
 def free_port() -> int:
-    """A port of this machine that nobody listens on. No other process of the tests gets it, and it is not one of
-    those that the system hands out for a while to whoever connects."""
+    """Return an unused local port that is outside the ephemeral range and reserved for this process."""
     while True:
         port = next(_PORTS)
         with suppress(OSError), socket.socket() as probe:
@@ -36,8 +35,10 @@ def free_port() -> int:
 
 
 def _ports(first: int = 11_000) -> Iterator[int]:
-    """A process that holds the first of two hundred ports has all of them, until it ends. Browsers refuse some ports
-    below, such as 10080."""
+    """Yield ports from blocks of 200, each reserved by binding its first port until the process exits.
+
+    The range starts above the ports that browsers block, such as 10080.
+    """
     with socket.socket() as lock:
         with suppress(OSError):
             lock.bind(("127.0.0.1", first))
@@ -49,7 +50,7 @@ _PORTS = _ports()
 
 
 def environment(folder: Path, **more: str) -> dict[str, str]:
-    """What the program sees of the world; nothing of ours leaks in."""
+    """Build a minimal environment for the program, which inherits nothing but `PATH`."""
     return {
         "PATH": os.environ["PATH"],
         "HOME": str(folder),
@@ -63,15 +64,15 @@ def environment(folder: Path, **more: str) -> dict[str, str]:
 def started(
     words: Sequence[str], folder: Path, env: Mapping[str, str], *, out: IO[bytes] | None, err: IO[bytes]
 ) -> Started:
-    """Starts it as a process of its own, quickly (tests/support/fork_server.py). It reads nothing."""
-    with Path(os.devnull).open("r+b") as nothing:
-        streams = (nothing.fileno(), (out or nothing).fileno(), err.fileno())
+    """Start the program through the fork server, with an empty stdin."""
+    with Path(os.devnull).open("r+b") as devnull:
+        streams = (devnull.fileno(), (out or devnull).fileno(), err.fileno())
         return _loaded().start(words, folder, env, streams)
 
 
 @frozen
 class Piped:
-    """A running program, and our ends of its streams."""
+    """A running program and the test's ends of its standard streams."""
 
     process: Started
     stdin: IO[str]
@@ -81,16 +82,26 @@ class Piped:
 
 @contextmanager
 def piped(*words: str | Path, folder: Path, terminal: int | None = None, **more: str) -> Iterator[Piped]:
-    """Starts it in `folder`, and kills it at the end if it still runs. `more` is environment. With `terminal`, that
-    is each of its streams."""
-    (reads, keys), (out, writes), (err, complains) = os.pipe(), os.pipe(), os.pipe()
-    theirs = (reads, writes, complains)
-    streams = theirs if terminal is None else (terminal,) * 3
+    """Start the program with pipes, and kill it on leaving the context if it is still running.
+
+    Args:
+        *arguments: Command-line arguments.
+        folder: The working and home directory.
+        terminal: A pseudo-terminal's file descriptor to use for all three streams instead of the pipes.
+        **extra_env: Additional environment variables.
+    """
+    (child_stdin, stdin_fd), (stdout_fd, child_stdout), (stderr_fd, child_stderr) = (
+        os.pipe(),
+        os.pipe(),
+        os.pipe(),
+    )
+    child_fds = (child_stdin, child_stdout, child_stderr)
+    streams = child_fds if terminal is None else (terminal,) * 3
     process = _loaded().start([*map(str, words)], folder, environment(folder, **more), streams)
-    for end in theirs:
-        os.close(end)
-    text = partial(os.fdopen, encoding="utf-8", buffering=1)
-    with text(keys, "w") as stdin, text(out) as stdout, text(err) as stderr:
+    for descriptor in child_fds:
+        os.close(descriptor)
+    open_text = partial(os.fdopen, encoding="utf-8", buffering=1)
+    with open_text(stdin_fd, "w") as stdin, open_text(stdout_fd) as stdout, open_text(stderr_fd) as stderr:
         try:
             yield Piped(process, stdin, stdout, stderr)
         finally:
@@ -101,9 +112,9 @@ def piped(*words: str | Path, folder: Path, terminal: int | None = None, **more:
 
 
 def share_loaded() -> None:
-    """This process, and the workers that it starts from now on, copy the same loaded program."""
+    """Start the fork server that this process and its future workers share."""
     folder = tempfile.TemporaryDirectory(prefix="convenor-")
-    address = Path(folder.name, "door")
+    address = Path(folder.name, "socket")
     atexit.register(folder.cleanup)
     atexit.register(serve(address, environment(address.parent)).communicate)
     os.environ[_SOCKET] = str(address)
@@ -120,12 +131,16 @@ def _loaded() -> Loaded:
 def convenor(
     *words: str | Path, folder: Path, typed: str | bytes = "", **more: str
 ) -> subprocess.CompletedProcess[str]:
-    """Runs it in `folder` until its end; `more` is environment."""
+    """Run the program in `folder` until it exits, with `input_text` on its stdin.
+
+    Further keyword arguments are environment variables. A real subprocess is used if the fork server cannot
+    reproduce the environment.
+    """
     stdin = typed.encode() if isinstance(typed, str) else typed
-    arguments = [str(word) for word in words]
+    arguments = [str(argument) for argument in words]
     env = environment(folder, **more)
     if not _loaded().can_be(env):
-        done = subprocess.run(
+        completed = subprocess.run(
             [*WORDS, *arguments],
             cwd=folder,
             env=env,
@@ -135,30 +150,33 @@ def convenor(
             check=False,
         )
         return subprocess.CompletedProcess(
-            done.args, done.returncode, done.stdout.decode("utf-8"), done.stderr.decode("utf-8")
+            completed.args,
+            completed.returncode,
+            completed.stdout.decode("utf-8"),
+            completed.stderr.decode("utf-8"),
         )
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
-        typing, end = os.pipe()
-        process = _loaded().start(arguments, folder, env, (typing, out.fileno(), err.fileno()))
-        os.close(typing)
-        with suppress(BrokenPipeError), os.fdopen(end, "wb") as keys:
-            keys.write(stdin)
+        child_stdin, stdin_fd = os.pipe()
+        process = _loaded().start(arguments, folder, env, (child_stdin, out.fileno(), err.fileno()))
+        os.close(child_stdin)
+        with suppress(BrokenPipeError), os.fdopen(stdin_fd, "wb") as pipe:
+            pipe.write(stdin)
         try:
             code = process.finish(LONGEST)
         except TimeoutError:
             process.kill()
             raise
-        for each in (out, err):
-            each.seek(0)
+        for file in (out, err):
+            file.seek(0)
         return subprocess.CompletedProcess(
             [*WORDS, *arguments], code, out.read().decode("utf-8"), err.read().decode("utf-8")
         )
 
 
 def played(conversation: str, folder: Path, *words: str, **more: str) -> list[dict[str, Any]]:
-    """What `convenor play --json` prints for a conversation."""
+    """Run a script with `convenor play --json`, assert that it succeeds, and return its decoded steps."""
     start = () if "--start" in words else ("--start", "2026-12-01T09:00Z")
-    done = convenor("play", "--json", *start, *words, "-", folder=folder, typed=conversation, **more)
-    assert done.returncode == 0, done.stderr
-    assert done.stderr == ""
-    return [json.loads(line) for line in done.stdout.splitlines()]
+    completed = convenor("play", "--json", *start, *words, "-", folder=folder, typed=conversation, **more)
+    assert completed.returncode == 0, completed.stderr
+    assert completed.stderr == ""
+    return [json.loads(line) for line in completed.stdout.splitlines()]

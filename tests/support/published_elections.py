@@ -8,10 +8,10 @@ KUBERNETES = examples("places")
 
 
 def stored(ballots: str) -> list[tuple[str, int]]:
-    """`2*DJ>K` is two rankings `#4=#10>#11`."""
-    read = []
+    """Convert compact ballots to (stored ranking, count) pairs: `2*DJ>K` becomes `("#4=#10>#11", 2)`."""
+    rankings = []
     for ballot in ballots.split():
         number, _, tiers = ballot.rpartition("*")
-        named = ("=".join(f"#{ord(letter) - 64}" for letter in tier) for tier in tiers.split(">"))
-        read.append((">".join(named), int(number or 1)))
-    return read
+        numbered = ("=".join(f"#{ord(candidate) - 64}" for candidate in tier) for tier in tiers.split(">"))
+        rankings.append((">".join(numbered), int(number or 1)))
+    return rankings

@@ -1,6 +1,7 @@
-"""A small feature of its own, for tests of what every feature stands on: a group that drinks tea.
+"""A small sample feature, a tea house, for testing the engine without the real features.
 
-It has no tables: cups are counted by short number (storage.db.short_ids), what happens is on the record.
+It has no tables of its own. Cups are counted with short ids (`storage.db.short_ids`), and everything else
+is written to the audit log.
 """
 
 from __future__ import annotations
@@ -73,10 +74,12 @@ from storage.session import UnitOfWork
 TCall = CommandContext[UnitOfWork]
 CUP = "C"
 LATE = timedelta(minutes=10)
-"""A kettle that whistled longer ago is not announced any more."""
+"""The job "tea rattle" is skipped if it is later than this."""
 
 
 class Sort(StrEnum):
+    """The choices of a `ChoiceParam`."""
+
     GREEN = "green"
     BLACK = "black"
     EARL_GREY = "earl_grey"
@@ -84,11 +87,14 @@ class Sort(StrEnum):
 
 @frozen
 class Cup:
+    """The feature's only entity, with short ids such as C-1."""
+
     group_id: int
     number: int
 
     @property
     def key(self) -> str:
+        """The unique key that buttons and jobs refer to."""
         return f"cup{self.group_id}x{self.number}"
 
 
@@ -99,7 +105,7 @@ def _say(text: Text, *buttons: Button) -> Reply:
     return Reply(tuple(blocks))
 
 
-# Groups and seats
+# Groups and memberships
 
 
 class House(Command):
@@ -111,12 +117,13 @@ class House(Command):
 
 
 def found_house(ctx: TCall, command: House) -> Reply:
-    tx, at = ctx.tx, ctx.now
-    me = tx.person_of(ctx.account, ctx.request.known.name, at)
-    group = groups.create(tx, ctx.generate_key(), command.name, "UTC", "en", at)
-    groups.add_channel(tx, group, str(ctx.request.channel.home), at)
-    memberships.add_membership(tx, group, me, 1, ctx.request.known.name, Role.COORDINATOR, at)
-    audit.append_entry(tx, group, "tea.founded", at, by=1)
+    """Create a group in this channel, with the caller as its coordinator."""
+    tx, now = ctx.tx, ctx.now
+    person_id = tx.person_of(ctx.account, ctx.request.known.name, now)
+    group_id = groups.create(tx, ctx.generate_key(), command.name, "UTC", "en", now)
+    groups.add_channel(tx, group_id, str(ctx.request.channel.home), now)
+    memberships.add_membership(tx, group_id, person_id, 1, ctx.request.known.name, Role.COORDINATOR, now)
+    audit.append_entry(tx, group_id, "tea.founded", now, by=1)
     return _say(Text("{name} is open.", name=command.name))
 
 
@@ -129,23 +136,26 @@ class Sit(Command):
 
 
 def sit(ctx: TCall, command: Sit) -> Reply:
-    me = ctx.tx.person_of(ctx.account, ctx.request.known.name, ctx.now)
-    number = memberships.next_number(ctx.tx, ctx.group.id)
+    """Add the caller to the group with the role that they choose."""
+    person_id = ctx.tx.person_of(ctx.account, ctx.request.known.name, ctx.now)
+    participant = memberships.next_number(ctx.tx, ctx.group.id)
     memberships.add_membership(
         ctx.tx,
         ctx.group.id,
-        me,
-        number,
+        person_id,
+        participant,
         ctx.request.known.name,
         command.role,
         ctx.now,
         pending=command.pending,
     )
-    audit.append_entry(ctx.tx, ctx.group.id, "tea.seated", ctx.now, by=number, facts={"role": command.role})
+    audit.append_entry(
+        ctx.tx, ctx.group.id, "tea.seated", ctx.now, by=participant, facts={"role": command.role}
+    )
     return _say(Text("Welcome."))
 
 
-# One command for each right
+# One command for each permission
 
 
 class Hello(Command):
@@ -179,15 +189,15 @@ class Shut(Command):
 
 
 def done(ctx: TCall, command: Command) -> Reply:
-    """Does nothing, but on the record."""
+    """Write an audit entry unless the command is read-only, and confirm it."""
     if not type(command).read_only:
-        seat = ctx.membership_or_none
+        membership = ctx.membership_or_none
         audit.append_entry(
             ctx.tx,
             ctx.group.id,
             type(command).path.replace(" ", "."),
             ctx.now,
-            by=seat.number if seat else None,
+            by=membership.number if membership else None,
         )
     return _say(Text("Done: {path}", path=Code(type(command).path)))
 
@@ -205,6 +215,7 @@ class Draw(Command):
 
 
 def draw_cup(ctx: TCall, command: Draw) -> Reply:
+    """Create the next cup, and post or refresh the shelf card in every channel."""
     number = next_number(ctx.tx, ctx.group.id, CUP)
     cup = Cup(ctx.group.id, number)
     personal = {"reason": (ctx.generate_key(), command.reason)} if command.reason else None
@@ -218,10 +229,10 @@ def draw_cup(ctx: TCall, command: Draw) -> Reply:
         facts={"note": command.note},
         personal=personal,
     )
-    for home in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_card(ctx.tx, "tea shelf", str(ctx.group.id), home, ctx.now)
+    for address in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_card(ctx.tx, "tea shelf", str(ctx.group.id), address, ctx.now)
     outbox.refresh_cards(ctx.tx, "tea shelf", str(ctx.group.id))
-    # A button on a message that anybody may see: the group by its id, the cup by its key.
+    # Anyone may click this button, so it names the group by id and the cup by key.
     button = Button(Text("Drink"), "tea drink", (("group", str(ctx.group.id)), ("cup", cup.key)))
     return _say(Text("Here is {cup}.", cup=Code(f"C-{number}")), button)
 
@@ -232,11 +243,16 @@ _CUPS = sa.select(NUMBER.c.last).where(
 
 
 def cups(tx: UnitOfWork, group_id: int) -> int:
-    """How many cups there are."""
+    """Count a group's cups."""
     return tx.scalars(_CUPS, {"group": group_id}).first() or 0
 
 
 def find_cup(ctx: TCall, typed: str, by_key: bool) -> Cup:
+    """Return the cup with a short id or a key.
+
+    Raises:
+        CommandError: The group has no such cup.
+    """
     if by_key:
         group, _, number = typed.removeprefix("cup").partition("x")
         cup = Cup(int(group), int(number)) if group.isdecimal() and number.isdecimal() else None
@@ -253,6 +269,7 @@ def find_cup(ctx: TCall, typed: str, by_key: bool) -> Cup:
 
 
 def suggest_cups(ctx: TCall, typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest every cup that passes the filter, whatever was typed."""
     numbers = range(1, cups(ctx.tx, ctx.group.id) + 1)
     return [
         Suggestion(f"C-{number}", Text("cup {number}", number=number))
@@ -270,6 +287,7 @@ class Drink(Command):
 
 
 def drink(ctx: TCall, command: Drink) -> Reply:
+    """Log that the caller drank a cup."""
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
@@ -292,11 +310,12 @@ class Recommend(Command):
 
 
 def recommend(ctx: TCall, command: Recommend) -> Reply:
+    """Log a recommendation, and repeat its text."""
     audit.append_entry(ctx.tx, ctx.group.id, "tea.recommended", ctx.now, by=ctx.membership.number)
     return _say(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
 
 
-# What is asked before, and what can be taken back
+# Confirmations and undo
 
 
 class Break(Command):
@@ -331,6 +350,7 @@ class Cool(Command):
 
 
 def change_cup(ctx: TCall, command: Break | Warm | Cool) -> Reply:
+    """Log a change to a cup. The reply to warming it has **Undo** and **Break** buttons."""
     path, cup = type(command).path, command.cup
     audit.append_entry(
         ctx.tx,
@@ -340,14 +360,14 @@ def change_cup(ctx: TCall, command: Break | Warm | Cool) -> Reply:
         by=ctx.membership.number,
         subject=f"C-{cup.number}",
     )
-    done = Text("C-{number}: {path}", number=cup.number, path=Code(path))
+    text = Text("C-{number}: {path}", number=cup.number, path=Code(path))
     if not isinstance(command, Warm):
-        return _say(done)
+        return _say(text)
     values = (("group", str(cup.group_id)), ("cup", cup.key))
-    return _say(done, *make_inverse_buttons("tea cool", *values), Button(Text("Break"), "tea break", values))
+    return _say(text, *make_inverse_buttons("tea cool", *values), Button(Text("Break"), "tea break", values))
 
 
-# Every kind of parameter
+# Every parameter type
 
 
 def _even(typed: str) -> int:
@@ -377,6 +397,7 @@ class Brew(Command):
 
 
 def brew(ctx: TCall, command: Brew) -> Reply:
+    """Log the command, and reply with its parsed arguments."""
     sides = ", ".join(command.sides)
     audit.append_entry(
         ctx.tx,
@@ -401,10 +422,12 @@ def brew(ctx: TCall, command: Brew) -> Reply:
     )
 
 
-# Windows
+# Forms
 
 
 class Weekday(StrEnum):
+    """The choices of a `ChoiceParam` that accepts several."""
+
     MONDAY = "monday"
     TUESDAY = "tuesday"
     WEDNESDAY = "wednesday"
@@ -415,7 +438,7 @@ _options = Text("Options")
 
 
 class Invite(Command):
-    """Asks for texts, dates, people and ticks."""
+    """A command whose form has text, date, people and checkbox fields."""
 
     path = "tea invite"
     description = Text("Invite people to tea")
@@ -441,13 +464,16 @@ class Invite(Command):
 
 
 def invite(ctx: TCall, command: Invite) -> Reply:
-    who = command.guests
-    guests = [each.name for each in (who if isinstance(who, tuple) else (who,)) if each is not None]
+    """Reply with the parsed arguments."""
+    invited = command.guests
+    guests = [
+        guest.name for guest in (invited if isinstance(invited, tuple) else (invited,)) if guest is not None
+    ]
     return _told(command.occasion, guests, command.starts, command.letter, command.sealed, command.outdoors)
 
 
 class Serve(Command):
-    """Asks for choices."""
+    """A command whose form has choice fields."""
 
     path = "tea serve"
     description = Text("Serve tea to somebody")
@@ -479,12 +505,13 @@ class Serve(Command):
 
 
 def serve(ctx: TCall, command: Serve) -> Reply:
+    """Reply with the parsed arguments."""
     days = [day.value for day in command.days]
     return _told(command.who.name, command.cup.number, command.sort.value, days, command.until)
 
 
 class Rank(Command):
-    """Its window has a menu for each place."""
+    """A command with a customised form, which has one menu for each rank."""
 
     path = "tea rank"
     description = Text("Put the sorts of tea in order")
@@ -494,17 +521,19 @@ class Rank(Command):
 
 
 def rank(ctx: TCall, command: Rank) -> Reply:
+    """Reply with the parsed ranking."""
     return _told([sort.value for sort in command.order])
 
 
 def places(ctx: TCall, known: Mapping[str, Any], form: Form) -> Form:
+    """Replace the form's multiple choice with one menu for each rank."""
     (menu,) = form.fields
-    before = (*known.get("order", ()), "", "", "")
+    current = (*known.get("order", ()), "", "", "")
     fields = tuple(
         replace(
             menu, name=f"order {number}", label=label, input=FieldType.MENU, value=value, required=number == 1
         )
-        for number, (label, value) in enumerate(zip(_PLACES, before, strict=False), 1)
+        for number, (label, value) in enumerate(zip(_PLACES, current, strict=False), 1)
     )
     return replace(form, title=Text("Rank teas"), question=Text("Which tea is best?"), fields=fields)
 
@@ -516,7 +545,7 @@ def _told(*values: object) -> Reply:
     return _say(verbatim(" · ".join(str(value) for value in values)))
 
 
-# What goes wrong
+# Errors
 
 
 class Spill(Command):
@@ -526,6 +555,7 @@ class Spill(Command):
 
 
 def spill(ctx: TCall, command: Spill) -> Reply:
+    """Raise a `CommandError` or an unexpected exception, before or after writing."""
     if command.how.startswith("late"):
         next_number(ctx.tx, ctx.group.id, CUP)
         audit.append_entry(ctx.tx, ctx.group.id, "tea.spilt", ctx.now, by=ctx.membership.number)
@@ -534,7 +564,7 @@ def spill(ctx: TCall, command: Spill) -> Reply:
     raise ZeroDivisionError("the handle came off")
 
 
-# Time
+# Jobs and messages
 
 
 class Boil(Command):
@@ -546,6 +576,7 @@ class Boil(Command):
 
 
 def boil(ctx: TCall, command: Boil) -> Reply:
+    """Schedule a job of the given kind for a cup."""
     outbox.schedule_job(ctx.tx, command.kind, command.cup.key, command.whistles)
     return _say(Text("The kettle is on."))
 
@@ -555,12 +586,12 @@ def whistle(ctx: TCall, cup: Cup) -> None:
     audit.append_entry(
         ctx.tx, cup.group_id, ctx.request.path.replace(" ", "."), ctx.now, by=None, subject=f"C-{cup.number}"
     )
-    for home in groups.list_channel_addresses(ctx.tx, cup.group_id):
-        outbox.enqueue_message(ctx.tx, "tea call", cup.key, home, ctx.now)
+    for address in groups.list_channel_addresses(ctx.tx, cup.group_id):
+        outbox.enqueue_message(ctx.tx, "tea call", cup.key, address, ctx.now)
 
 
 def burst(ctx: TCall, cup: Cup) -> None:
-    """Always fail."""
+    """Raise an unexpected exception."""
     raise ZeroDivisionError("steam")
 
 
@@ -575,16 +606,19 @@ class Shout(Command):
 
 
 def shout(ctx: TCall, command: Shout) -> Reply:
+    """Queue a message with the given kind, subject and address."""
     outbox.enqueue_message(ctx.tx, command.kind, command.subject, command.address, ctx.now)
     return _say(Text("Called."))
 
 
 def shelf(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the card that shows a group's number of cups."""
     number = cups(context.tx, int(context.subject))
     return MessageContent((Paragraph(Text("Cups on the shelf: {number}", number=number)),), UserLocale())
 
 
 def called(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render a message that repeats its subject. The subject "nothing" drops it, and "broken" raises."""
     if context.subject == "nothing":
         return None
     if context.subject == "broken":
@@ -595,11 +629,9 @@ def called(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 
 
 def toast(context: MessageContext[UnitOfWork]) -> MessageContent:
-    """Under the shelf of its channel."""
-    answers = outbox.find_posted_card(context.tx, "tea shelf", context.subject, context.address)
-    return MessageContent(
-        (Paragraph(Text("Cheers!")),), UserLocale(), push=Text("To all cups"), answers=answers
-    )
+    """Render a reply to the shelf card in the same channel."""
+    card = outbox.find_posted_card(context.tx, "tea shelf", context.subject, context.address)
+    return MessageContent((Paragraph(Text("Cheers!")),), UserLocale(), push=Text("To all cups"), answers=card)
 
 
 feature = Feature[UnitOfWork](
@@ -639,12 +671,12 @@ feature = Feature[UnitOfWork](
 REGISTRY = Registry((feature,))
 
 
-# A bot that can only do this
+# An application with only this feature
 
 
 @dataclass(slots=True)
 class TeaRoom:
-    """What `bot.app.bootstrap.App` is for all features, for this one."""
+    """The counterpart of `bot.app.bootstrap.App` with only the sample feature."""
 
     database: Database
     store: Store
@@ -656,9 +688,11 @@ class TeaRoom:
     registry: Registry[UnitOfWork] = field(default_factory=lambda: REGISTRY)
 
     async def start(self) -> None:
+        """Requeue whatever a previous run left unfinished."""
         await self.jobs.recover_at_startup(self.clock.now())
 
     async def close(self) -> None:
+        """Stop the scheduler and release the database."""
         await self.scheduler.stop()
         self.store.close()
         self.database.release()
@@ -672,25 +706,27 @@ def build(
     card_rest: timedelta = timedelta(0),
     registry: Registry[UnitOfWork] = REGISTRY,
 ) -> TeaRoom:
+    """Open and prepare the database at `url`, and assemble the application around it."""
     database = Database(url)
     database.take()
     database.prepare()
     store = Store(database, load_capabilities())
-    promised = StoredJobs(store)
+    jobs = StoredJobs(store)
     engine = Engine(registry, store, clock, generate_key)
-    dispatcher = OutboxDispatcher(registry, store, promised, gateways, clock, card_rest)
-    scheduler = Scheduler(engine, dispatcher, promised, clock)
-    return TeaRoom(database, store, engine, scheduler, promised, dispatcher, clock, registry)
+    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_rest)
+    scheduler = Scheduler(engine, dispatcher, jobs, clock)
+    return TeaRoom(database, store, engine, scheduler, jobs, dispatcher, clock, registry)
 
 
 def channel(name: str = "main") -> ChannelRef:
+    """Return a console channel with the given name."""
     return ChannelRef("console", "local", name)
 
 
 def timers_due(tx: UnitOfWork, kind: str, subject: str) -> list[Any]:
-    """When these timers are due."""
-    found = sa.select(outbox.TIMER.c.due_at).where(
+    """List the due times of the scheduled jobs with a kind and subject, earliest first."""
+    matching = sa.select(outbox.TIMER.c.due_at).where(
         outbox.TIMER.c.kind == kind, outbox.TIMER.c.subject == subject
     )
-    query = found.order_by(outbox.TIMER.c.due_at)
+    query = matching.order_by(outbox.TIMER.c.due_at)
     return list(tx.scalars(query))

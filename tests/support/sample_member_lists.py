@@ -21,5 +21,6 @@ leaves early"
 
 
 def civil(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGroup:
-    people = {account(name): name for name in names}
-    return UserGroup(name="@civil", accounts=people, left_out=tuple(left_out), unsure=unsure)
+    """Build the platform user group `@civil` with the given members."""
+    accounts = {account(name): name for name in names}
+    return UserGroup(name="@civil", accounts=accounts, left_out=tuple(left_out), unsure=unsure)

@@ -1,7 +1,7 @@
-"""Extend `played_once` of tests/support/snapshot.py to a site, with its emails and its visitors' cookies.
+"""Cached set-up functions for a `Site`, including its emails and its clients' cookies (see snapshot.py).
 
-What the web keeps only in memory is as after a restart: how often somebody asked, and the pages that were sent. So a
-test of such limits plays its beginning itself.
+State that the web platform holds only in memory, such as rate limits and pages already served, is not
+restored. Tests of that state must run their set-up uncached.
 """
 
 from __future__ import annotations
@@ -24,49 +24,52 @@ SetUp = Callable[Concatenate[Site, P], Awaitable[R]]
 
 
 def played_once(set_up: SetUp[P, R]) -> SetUp[P, R]:
-    """The first site plays it. Later ones with the same settings, where nothing has happened yet, get its snapshot."""
-    played: dict[Hashable, tuple[Snapshot, list[EmailMessage], R]] = {}
+    """Decorate a set-up function so that it runs once, and later sites restore a snapshot of its effects.
+
+    The snapshot is used only for an untouched site with the same settings, time and arguments.
+    """
+    cache: dict[Hashable, tuple[Snapshot, list[EmailMessage], R]] = {}
 
     @wraps(set_up)
-    async def begin(site: Site, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        letters = site.letters
-        if letters.refused or letters.away or not is_untouched(site.world):
+    async def wrapper(site: Site, /, *args: P.args, **kwargs: P.kwargs) -> R:
+        mail_server = site.letters
+        if mail_server.refused or mail_server.away or not is_untouched(site.world):
             return await set_up(site, *args, **kwargs)
         key = (*site.settings.items(), site.world.now, args, *kwargs.items())
-        if key not in played:
+        if key not in cache:
             result = await set_up(site, *args, **kwargs)
-            played[key] = Snapshot(site.world), [*letters.interaction], _for_site(site, result)
+            cache[key] = Snapshot(site.world), [*mail_server.interaction], _for_site(site, result)
             return result
-        snapshot, came, result = played[key]
+        snapshot, emails, result = cache[key]
         snapshot.restore(site.world)
-        letters.interaction = [*came]
+        mail_server.interaction = [*emails]
         return cast(R, _for_site(site, result))
 
-    return begin
+    return wrapper
 
 
 def _for_site(site: Site, result: Any) -> Any:
-    """A copy of what a set-up returns, with people of this site."""
+    """Copy a set-up function's result, binding its actors and clients to a site."""
     match result:
         case Site():
             return site
         case Actor(name=name):
             return site.world.person(name)
         case Visitor(http=http):
-            visitor = site.visitor()
-            visitor.http.cookie_jar.update_cookies(
-                {each.key: each for each in http.cookie_jar}, URL(site.url)
+            client = site.visitor()
+            client.http.cookie_jar.update_cookies(
+                {cookie.key: cookie for cookie in http.cookie_jar}, URL(site.url)
             )
-            return visitor
+            return client
         case tuple():
-            return tuple(_for_site(site, each) for each in result)
+            return tuple(_for_site(site, item) for item in result)
         case dict():
-            return {key: _for_site(site, each) for key, each in result.items()}
+            return {key: _for_site(site, item) for key, item in result.items()}
         case _ if is_dataclass(result) and not isinstance(result, type):
-            values = {each.name: getattr(result, each.name) for each in fields(result)}
+            values = {field.name: getattr(result, field.name) for field in fields(result)}
             return replace(result, **_for_site(site, values))
         case _:
             assert result is None or isinstance(result, str | EmailMessage), (
-                "It would be shared by all tests."
+                "This value would be shared between tests."
             )
             return result

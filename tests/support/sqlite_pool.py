@@ -1,7 +1,8 @@
-"""One SQLite file, and its connections, for one story after the other.
+"""One SQLite file and its connections, reused by consecutive tests.
 
-A new connection reads the schema and compiles each statement anew: a third of a story's work. Here closing a
-connection hands it back, and the rows of a story are deleted before the next one begins.
+A new connection must read the schema and compile each statement again, which is a third of a typical test's
+work. Here, closing a connection returns it to the pool, and each test's rows are deleted before the next
+test begins.
 """
 
 from __future__ import annotations
@@ -26,9 +27,9 @@ _CONNECT, _VERSION = Database.connect, Database.version
 _NO_POWER_CUT = "PRAGMA synchronous=OFF"
 _NUMBERS = "sqlite_sequence"
 Rows = Mapping[str, Sequence[tuple[object, ...]]]
-"""By table. Empty tables are left out."""
+"""Rows by table name. Empty tables are omitted."""
 IN_USE: dict[str, KeptFile] = {}
-"""The files in which a story is being told, by its URL."""
+"""The pools that a test is currently using, by database URL."""
 
 
 _SESSION_ENGINE = Database.session_engine
@@ -36,14 +37,14 @@ _ENGINES: dict[tuple[sa.URL, bool], sa.Engine] = {}
 
 
 def kept_engine(database: Database, *, writes: bool) -> sa.Engine:
-    """The engine of the story before: a new one would compile each statement anew."""
+    """Return an engine that is shared between tests, so that its compiled statements are reused."""
     if (database.url, writes) not in _ENGINES:
         _ENGINES[database.url, writes] = _SESSION_ENGINE(database, writes=writes)
     return _ENGINES[database.url, writes]
 
 
 class _Lent:
-    """The driver's own connection, which goes back when it is closed."""
+    """A proxy for a sqlite3 connection that returns it to the pool on `close`."""
 
     def __init__(self, connection: sqlite3.Connection, back: list[sqlite3.Connection]) -> None:
         self._connection, self._back = connection, back
@@ -58,7 +59,7 @@ class _Lent:
 
 
 class KeptFile:
-    """Each story begins with the rows of `template`. Copies of it are made beside it."""
+    """A copy of a template database, created next to it and reset to its rows before each test."""
 
     def __init__(self, template: Path) -> None:
         self._template = template
@@ -70,7 +71,7 @@ class KeptFile:
         shutil.copyfile(self._template, self._path)
         self._opened: list[sqlite3.Connection] = []
         self._resting: dict[bool, list[sqlite3.Connection]] = {True: [], False: []}
-        """By whether they write."""
+        """Idle connections, by whether they are writers."""
         self._own = sqlite3.connect(self._path, isolation_level=None, cached_statements=512)
         self._own.execute(_NO_POWER_CUT)
         self._first_state = self._state()
@@ -83,39 +84,42 @@ class KeptFile:
         self.as_made = self.rows()
 
     def rows(self) -> Rows:
-        read = self._own.execute
-        version = read("PRAGMA data_version").fetchone()  # It changes when another connection commits.
+        """Return all rows, from a cache unless the database has changed."""
+        execute = self._own.execute
+        # The data version changes when another connection commits.
+        version = execute("PRAGMA data_version").fetchone()
         if version != self._rows_version:
             self._rows_version = version
             self._rows: Rows = {
-                name: read(f'SELECT * FROM "{name}" NOT INDEXED').fetchall()
-                for (name,) in read(self._with_rows).fetchall()
+                name: execute(f'SELECT * FROM "{name}" NOT INDEXED').fetchall()
+                for (name,) in execute(self._with_rows).fetchall()
             }
         return self._rows
 
     def fill(self, rows: Rows) -> None:
-        """From now on it has these rows, and no others."""
-        now = self.rows()
-        changed = {name for name in (*now, *rows) if now.get(name) != rows.get(name)}
+        """Replace the contents of the database with the given rows."""
+        current = self.rows()
+        changed = {name for name in (*current, *rows) if current.get(name) != rows.get(name)}
         if not changed:
             return
         self._own.execute("BEGIN")
-        for name in (*changed - {_NUMBERS}, _NUMBERS):  # New rows change the last one.
+        # Restore the sequences last, because inserts change them.
+        for name in (*changed - {_NUMBERS}, _NUMBERS):
             self._own.execute(f'DELETE FROM "{name}"')
             if name in rows:
-                places = ", ".join("?" * len(rows[name][0]))
-                self._own.executemany(f'INSERT INTO "{name}" VALUES ({places})', rows[name])
+                placeholders = ", ".join("?" * len(rows[name][0]))
+                self._own.executemany(f'INSERT INTO "{name}" VALUES ({placeholders})', rows[name])
         self._own.execute("COMMIT")
         self._rows = rows
 
     def _state(self) -> tuple[object, ...]:
-        """What deleting rows does not set back."""
-        asked = ("PRAGMA schema_version", "PRAGMA user_version", "SELECT * FROM alembic_version")
-        return self._path.stat().st_ino, *(self._own.execute(each).fetchall() for each in asked)
+        """Return the state that deleting rows does not reset: the file's inode and the schema versions."""
+        queries = ("PRAGMA schema_version", "PRAGMA user_version", "SELECT * FROM alembic_version")
+        return self._path.stat().st_ino, *(self._own.execute(query).fetchall() for query in queries)
 
     @contextmanager
     def story(self) -> Iterator[str]:
-        """The URL for one story. Meanwhile its connections are kept, and its store has no threads."""
+        """Yield the URL of a clean database for one test, with pooled connections and a store without threads."""
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(
                 Database, "connect", lambda database, writes: self._connect(database, writes=writes)
@@ -128,9 +132,9 @@ class KeptFile:
             yield url
 
     def _fresh(self) -> str:
-        """It is a new file if the last story changed more than rows."""
-        are_back = sum(map(len, self._resting.values())) == len(self._opened)
-        if are_back and self._path.exists() and self._state() == self._first_state:
+        """Reset the rows and return the URL. Use a new file if the last test changed more than rows."""
+        are_all_idle = sum(map(len, self._resting.values())) == len(self._opened)
+        if are_all_idle and self._path.exists() and self._state() == self._first_state:
             self.fill(self.as_made)
             for file in self._path.parent.iterdir():
                 if file.suffix not in (".db", ".db-wal", ".db-shm"):
@@ -141,23 +145,24 @@ class KeptFile:
         return f"sqlite:///{self._path}"
 
     def _version(self, database: Database) -> str | None:
-        """What `Database.version` does, which reads the whole schema on a new connection."""
+        """Replace `Database.version`, which would read the whole schema on a new connection."""
         if database.path == self._path and self._path.exists() and self._state() == self._first_state:
             return self._version_as_made
         return _VERSION(database)
 
     def _connect(self, database: Database, *, writes: bool) -> Any:
-        """What `Database.connect` does."""
+        """Replace `Database.connect` with a version that uses the pool."""
         if database.path != self._path:
             return _CONNECT(database, writes=writes)
-        resting = self._resting[writes]
+        idle = self._resting[writes]
         try:
-            connection = resting.pop()
+            connection = idle.pop()
         except IndexError:
             self._opened.append(connection := _CONNECT(database, writes=writes))
             connection.execute(_NO_POWER_CUT)
-        return _Lent(connection, resting)
+        return _Lent(connection, idle)
 
     def close(self) -> None:
+        """Close the pool's own connection and all idle ones."""
         for connection in (self._own, *self._resting[True], *self._resting[False]):
             connection.close()

@@ -17,37 +17,40 @@ from tests.support.harness import START
 
 @dataclass(slots=True)
 class Depot:
-    """Opens stores on one database, and closes them all at the end."""
+    """A factory for stores on one database, which closes them all at the end."""
 
     url: str
     opened: list[Store] = field(default_factory=list)
 
     def open(self) -> Store:
-        """Another instance, as far as the database is concerned."""
+        """Open another store, which the database sees as a separate instance of the bot."""
         store = Store(Database(self.url))
         self.opened.append(store)
         return store
 
     def close(self) -> None:
+        """Close every store that was opened."""
         for store in self.opened:
             store.close()
 
 
 def new_group(tx: UnitOfWork, channel: str = "main") -> int:
+    """Insert a group with one channel and return its id."""
     group = groups.create(tx, generate_key(), channel, "UTC", "en", START)
     groups.add_channel(tx, group, str(ChannelRef("console", "local", channel)), START)
     return group
 
 
 async def make_group(store: Store, channel: str = "main") -> int:
+    """Insert a group in its own transaction and return its id."""
     return await store.write(lambda tx: new_group(tx, channel))
 
 
 def count(tx: UnitOfWork, group: int) -> int:
-    """Something to write: the next number."""
+    """Increment a group's counter and return the new value. This serves as a minimal write."""
     return next_number(tx, group, sample_feature.CUP)
 
 
 async def counted(store: Store, group: int) -> int:
-    """How often `count` was committed."""
+    """Return how many calls of `increment_counter` have been committed."""
     return await store.read(lambda tx: sample_feature.cups(tx, group))

@@ -1,6 +1,6 @@
-"""Strategies for the properties of all parts."""
+"""Shared Hypothesis strategies."""
 
 from hypothesis import strategies as st
 
 CHARACTERS = st.characters(exclude_categories=["Cs"])
-"""The same as `st.text()` takes by itself: all of UTF-8. To find these, it would first encode a million characters."""
+"""The default alphabet of `st.text()`. Naming it saves Hypothesis from encoding a million characters to find it."""

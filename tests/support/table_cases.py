@@ -1,4 +1,4 @@
-"""Long tables of pure cases, each as one test: for pytest, a case costs more than most of ours."""
+"""Run a long table of cases as one test, because pytest's overhead per case exceeds the cost of most cases."""
 
 from __future__ import annotations
 
@@ -13,35 +13,41 @@ import pytest
 
 Test = Callable[..., None]
 _WRONG = Exception, pytest.fail.Exception, pytest.skip.Exception
-"""A row cannot be skipped: that would hide all others."""
+"""Skipping counts as a failure, because it would hide all the other rows."""
 
 
 def each_row(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Test], Test]:
-    """Like `pytest.mark.parametrize`. All rows are tried, and the failure lists each wrong one."""
+    """Decorate a test like `pytest.mark.parametrize`, but run all rows in one test that reports each failure."""
     columns = (names,) if isinstance(names, str) else names
     table = [dict(zip(columns, (row,) if isinstance(names, str) else row, strict=True)) for row in rows]
 
     def decorate(test: Test) -> Test:
-        assert not inspect.iscoroutinefunction(test), "Nobody would await it: take `parametrize`."
+        assert not inspect.iscoroutinefunction(test), "Use `parametrize` for async tests."
 
         @wraps(test)
-        def with_all_rows(**others: Any) -> None:
+        def run_all_rows(**fixtures: Any) -> None:
             assert table, "The table is empty."
-            wrong: list[str] = []
+            failures: list[str] = []
             for row in table:
                 try:
-                    copy_context().run(test, **others, **row)  # A line can change the languages that we read.
-                except _WRONG as fault:
-                    wrong.append(
-                        f"{str(row)[:300]}\n{''.join(traceback.format_exception(fault, limit=-1)[1:])}"
+                    # Isolate the rows, because parsing a line can change the input languages.
+                    copy_context().run(test, **fixtures, **row)
+                except _WRONG as error:
+                    failures.append(
+                        f"{str(row)[:300]}\n{''.join(traceback.format_exception(error, limit=-1)[1:])}"
                     )
-            if wrong:
+            if failures:
                 pytest.fail(
-                    "\n".join((f"{len(wrong)} of {len(table)} rows are wrong.\n", *wrong)), pytrace=False
+                    "\n".join((f"{len(failures)} of {len(table)} rows are wrong.\n", *failures)),
+                    pytrace=False,
                 )
 
-        left = [each for each in inspect.signature(test).parameters.values() if each.name not in columns]
-        vars(with_all_rows)["__signature__"] = inspect.Signature(left)
-        return with_all_rows
+        remaining = [
+            parameter
+            for parameter in inspect.signature(test).parameters.values()
+            if parameter.name not in columns
+        ]
+        vars(run_all_rows)["__signature__"] = inspect.Signature(remaining)
+        return run_all_rows
 
     return decorate

@@ -1,4 +1,4 @@
-"""Elections for the tests of counting: shorthands, strategies, and slow references."""
+"""Builders, Hypothesis strategies and reference implementations for tests of counting rules."""
 
 from __future__ import annotations
 
@@ -24,41 +24,45 @@ SEVERAL = ("scottish-stv", "meek-stv")
 
 
 def ranking(typed: str, options: Sequence[str]) -> Ranked:
-    """`A > B = C`."""
+    """Build a ballot from a ranking such as `A > B = C`."""
     tiers = (tier.split("=") for tier in typed.split(">") if tier.strip())
     return Ranked(tuple(tuple(sorted(options.index(name.strip()) for name in tier)) for tier in tiers))
 
 
 def election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats: int = 1) -> BallotSet:
-    """`election([(3, "A > B"), (2, "B")])`; the options in the order of their names where none are given."""
+    """Build a ballot set from rows such as `(3, "A > B")`. The options default to the ranked names, sorted."""
     rows = list(rows)
-    ranked = {name.strip() for _, typed in rows for name in typed.replace("=", ">").split(">")}
+    ranked = {name.strip() for _, text in rows for name in text.replace("=", ">").split(">")}
     names = tuple(options) or tuple(sorted(ranked - {""}))
     ballots: dict[Ballot, int] = {}
-    for weight, typed in rows:
-        ballot = ranking(typed, names)
+    for weight, text in rows:
+        ballot = ranking(text, names)
         ballots[ballot] = ballots.get(ballot, 0) + weight
     return BallotSet(names, ballots, seats)
 
 
 def names(whole: BallotSet, options: Iterable[int]) -> list[str | int]:
+    """Return the names of the options with the given indexes."""
     return [whole.options[option] for option in options]
 
 
 def winners(whole: BallotSet, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
+    """Count an election and return the names of the winners, including any tied options."""
     return names(whole, count(whole, rule, sources).winners)
 
 
 def text(whole: BallotSet, rule: str, outcome: Tally) -> str:
+    """Render the report of a count as plain text."""
     return render_plain_text(page(whole, rule, outcome), UserLocale())
 
 
 def said(refusal: CommandError) -> str:
+    """Return an error's message as plain English text."""
     return format_text(refusal.text, UserLocale(), PlainMarkup())
 
 
 def blt(whole: BallotSet, rows: Iterable[tuple[int, Tiers]]) -> str:
-    """A BLT file with these lines."""
+    """Build a BLT file with one ballot line for each row."""
     lines = [f"{len(whole.options)} {whole.seats}"]
     lines += [
         " ".join([str(weight), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"])
@@ -68,28 +72,31 @@ def blt(whole: BallotSet, rows: Iterable[tuple[int, Tiers]]) -> str:
 
 
 def renamed(whole: BallotSet, order: Sequence[int]) -> BallotSet:
-    """The same election with its options listed in another order."""
-    place = {old: new for new, old in enumerate(order)}
+    """Return the same election with its options listed in a different order."""
+    new_index = {old: new for new, old in enumerate(order)}
     return BallotSet(
         tuple(whole.options[old] for old in order),
         {
-            Ranked(tuple(tuple(sorted(place[option] for option in tier)) for tier in ballot.tiers)): weight
+            Ranked(
+                tuple(tuple(sorted(new_index[option] for option in tier)) for tier in ballot.tiers)
+            ): weight
             for ballot, weight in rankings(whole).items()
         },
         whole.seats,
-        withdrawn=frozenset(place[option] for option in whole.withdrawn),
+        withdrawn=frozenset(new_index[option] for option in whole.withdrawn),
     )
 
 
 def rankings(whole: BallotSet) -> Mapping[Ranked, int]:
+    """Return the ranked ballots of an election with their weights."""
     return {ballot: weight for ballot, weight in whole.ballots.items() if isinstance(ballot, Ranked)}
 
 
-# ---------------------------------------------------------------- strategies
+# Strategies
 
 
 def _tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
-    """The first options of an order. Each one that `joins` is equal to the one before it."""
+    """Rank the first options of an order. A true value in `joins` ranks an option equal to the previous one."""
     tiers: list[list[int]] = []
     for option, is_equal in zip(order[:length], (False, *joins), strict=False):
         if is_equal:
@@ -100,41 +107,44 @@ def _tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
 
 
 def _election(options: int, seats: int, first: int, rows: Iterable[tuple[int, Tiers]]) -> BallotSet:
-    held: dict[Ballot, int] = {Ranked(((0,),)): first}
+    ballots: dict[Ballot, int] = {Ranked(((0,),)): first}
     for weight, tiers in rows:
-        held[Ranked(tiers)] = held.get(Ranked(tiers), 0) + weight
-    return BallotSet(tuple("ABCDEFGH"[:options]), held, seats)
+        ballots[Ranked(tiers)] = ballots.get(Ranked(tiers), 0) + weight
+    return BallotSet(tuple("ABCDEFGH"[:options]), ballots, seats)
 
 
 def elections(most: int = 5, seats: int = 1, *, equal: bool = True) -> st.SearchStrategy[BallotSet]:
-    """Elections in which at least one ballot ranks something. Drawing costs more than counting, so a ballot takes only
-    four draws, and no strategy is built for a single example."""
+    """Generate elections in which at least one ballot ranks an option.
 
-    def of(options: int) -> st.SearchStrategy[BallotSet]:
+    Generating data costs more than counting, so each ballot takes only four draws and no strategy is built
+    per example.
+    """
+
+    def with_options(options: int) -> st.SearchStrategy[BallotSet]:
         orders = st.sampled_from(list(permutations(range(options))))
         joins = st.sampled_from(list(product((False, True) if equal else (False,), repeat=options - 1)))
         rows = st.tuples(st.integers(1, 9), st.builds(_tiers, orders, st.integers(0, options), joins))
         ballots = st.lists(rows, min_size=1, max_size=8)
         return st.builds(partial(_election, options, seats), st.integers(1, 3), ballots)
 
-    return st.one_of([of(options) for options in range(seats + 1, most + 1)])
+    return st.one_of([with_options(options) for options in range(seats + 1, most + 1)])
 
 
-# ---------------------------------------------------------------- references that count single ballots
+# Reference implementations
 
 
 def prefers(tiers: Tiers, one: int, other: int) -> bool:
-    """Whether a ballot ranks one option above another; unranked ones are last."""
-    place = {option: at for at, tier in enumerate(tiers) for option in tier}
-    return place.get(one, len(tiers)) < place.get(other, len(tiers))
+    """Return whether a ballot ranks one option above another. Unranked options rank last."""
+    ranks = {option: rank for rank, tier in enumerate(tiers) for option in tier}
+    return ranks.get(one, len(tiers)) < ranks.get(other, len(tiers))
 
 
 def condorcet_winner(whole: BallotSet) -> int | None:
-    """Who beats everybody."""
+    """Return the option that defeats every other option head to head, or None."""
 
-    def beats(one: int, other: int) -> bool:
+    def beats(first: int, other: int) -> bool:
         votes = [
-            (weight, prefers(ballot.tiers, one, other), prefers(ballot.tiers, other, one))
+            (weight, prefers(ballot.tiers, first, other), prefers(ballot.tiers, other, first))
             for ballot, weight in rankings(whole).items()
         ]
         return sum(weight for weight, better, _ in votes if better) > sum(
@@ -142,27 +152,32 @@ def condorcet_winner(whole: BallotSet) -> int | None:
         )
 
     options = range(len(whole.options))
-    return next((one for one in options if all(beats(one, other) for other in options if other != one)), None)
+    return next(
+        (first for first in options if all(beats(first, other) for other in options if other != first)), None
+    )
 
 
 def slow_runoff(whole: BallotSet) -> int | None:
-    """The winner of an instant run-off with strict ballots; None where two tie for the fewest votes."""
-    standing = set(range(len(whole.options)))
+    """Return the instant run-off winner of strictly ranked ballots, or None if options tie for exclusion."""
+    continuing = set(range(len(whole.options)))
     while True:
-        votes = dict.fromkeys(standing, 0)
+        votes = dict.fromkeys(continuing, 0)
         for ballot, weight in rankings(whole).items():
-            if tier := next((tier for tier in ballot.tiers if tier[0] in standing), None):
+            if tier := next((tier for tier in ballot.tiers if tier[0] in continuing), None):
                 votes[tier[0]] += weight
-        if len(standing) == 1 or max(votes.values()) * 2 > sum(votes.values()):
-            return max(standing, key=lambda option: votes[option])
-        fewest = [option for option in standing if votes[option] == min(votes.values())]
+        if len(continuing) == 1 or max(votes.values()) * 2 > sum(votes.values()):
+            return max(continuing, key=lambda option: votes[option])
+        fewest = [option for option in continuing if votes[option] == min(votes.values())]
         if len(fewest) > 1:
             return None
-        standing.discard(fewest[0])
+        continuing.discard(fewest[0])
 
 
 class SlowMeek:
-    """The Reference Meek Rule, step by step, on single strict ballots. `tied` tells of a tie."""
+    """A step-by-step implementation of the Reference Meek Rule for strictly ranked ballots.
+
+    `tied` records whether a tie for exclusion arose.
+    """
 
     def __init__(self, whole: BallotSet) -> None:
         self.whole = whole
@@ -173,6 +188,7 @@ class SlowMeek:
         self.rounds: list[dict[int, Fraction]] = []
 
     def run(self) -> SlowMeek:
+        """Count until all seats are filled, and return this object."""
         while len(self.hopeful) > self.whole.seats - len(self.elected) > 0:
             if (lowest := self._round()) is None:
                 continue
@@ -183,40 +199,41 @@ class SlowMeek:
         return self
 
     def _round(self) -> int | None:
-        """Whom to exclude, or None when somebody was elected."""
-        before: int | None = None
+        """Return the option to exclude, or None if an option was elected."""
+        previous_surplus: int | None = None
         while True:
             votes = self._votes()
-            self.rounds.append({option: Fraction(held, 10**9) for option, held in votes.items()})
+            self.rounds.append({option: Fraction(total, 10**9) for option, total in votes.items()})
             quota = sum(votes.values()) // (self.whole.seats + 1) + 1
-            new = [option for option in self.hopeful if votes[option] >= quota]
-            self.elected += sorted(new, key=lambda option: -votes[option])
-            self.hopeful.difference_update(new)
+            reached = [option for option in self.hopeful if votes[option] >= quota]
+            self.elected += sorted(reached, key=lambda option: -votes[option])
+            self.hopeful.difference_update(reached)
             surplus = max(0, sum(votes[option] - quota for option in self.elected))
-            if new:
+            if reached:
                 return None
-            if surplus < 1000 or (before is not None and surplus >= before):
+            if surplus < 1000 or (previous_surplus is not None and surplus >= previous_surplus):
                 break
-            before = surplus
+            previous_surplus = surplus
             for option in self.elected:
                 kept = -(-self.keep[option] * quota // 10**9)
                 self.keep[option] = -(-kept * 10**9 // votes[option])
-        least = min(votes[option] for option in self.hopeful)
-        low = [option for option in self.hopeful if votes[option] <= least + surplus]
-        self.tied = self.tied or len(low) > 1
-        return min(low)
+        min_votes = min(votes[option] for option in self.hopeful)
+        lowest = [option for option in self.hopeful if votes[option] <= min_votes + surplus]
+        self.tied = self.tied or len(lowest) > 1
+        return min(lowest)
 
     def _votes(self) -> dict[int, int]:
         votes = dict.fromkeys((*self.hopeful, *self.elected), 0)
         for ballot, weight in rankings(self.whole).items():
-            left = 10**9
+            remaining = 10**9
             for (option,) in ballot.tiers:
-                if self.keep[option] and left:
-                    kept = -(-left * self.keep[option] // 10**9)
+                if self.keep[option] and remaining:
+                    kept = -(-remaining * self.keep[option] // 10**9)
                     votes[option] += kept * weight
-                    left -= kept
+                    remaining -= kept
         return votes
 
 
 def stage_votes(rounds: Sequence[Any], at: int) -> dict[int, Fraction]:
+    """Return the votes of each option in the round with the given index."""
     return dict(rounds[at].votes)

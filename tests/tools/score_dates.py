@@ -1,8 +1,8 @@
-"""How well dates are understood: `python -m tests.tools.score_dates FILE [--json]`.
+"""Accuracy scoring for the date parser: `python -m tests.tools.score_dates FILE [--json]`.
 
-FILE has tab-separated columns with a header: id, language, phrase, said_at, zone, purpose, expected, why. Expected is
-an instant, `ask: A | B` where a careful person would ask, the first occurrences of a rhythm, or `refuse`. *Wrong* is a
-phrase that was taken for something else without asking.
+FILE is tab-separated, with the header id, language, phrase, said_at, zone, purpose, expected, why. The
+expected value is an instant, `ask: A | B` for an ambiguous phrase, the first occurrences of a recurrence,
+or `refuse`. A result is *wrong* if the parser returned a different value without asking.
 """
 
 from __future__ import annotations
@@ -33,56 +33,60 @@ Row = Mapping[str, str]
 
 
 class Verdict(Enum):
+    """The assessment of the parser's result for one row."""
+
     RIGHT = "right"
     ASKED = "asked or refused"
-    """In vain: it had one meaning."""
+    """The parser asked or refused although the row expects something else."""
     WRONG = "wrong"
 
 
 def rows(path: Path) -> list[Row]:
+    """Read the rows of a corpus file."""
     with path.open(encoding="utf-8", newline="") as file:
         return list(csv.DictReader(file, delimiter="\t", quoting=csv.QUOTE_NONE))
 
 
 def understood(row: Row) -> str | tuple[datetime, ...]:
-    """What a phrase is taken for: the instants, "refuse", or "ask: " with what is offered."""
-    now, zone = datetime.fromisoformat(row["said_at"]), row["zone"]
+    """Parse a row's phrase into its instants, "refuse", or "ask: " followed by the candidates."""
+    now, timezone = datetime.fromisoformat(row["said_at"]), row["zone"]
     read_in(row["language"])
     try:
         if row["purpose"] == "rhythm":
-            return _occurrences(row, now, zone)
-        at = parse_datetime(
-            row["phrase"], now=now, zone=zone, language=row["language"], purpose=PURPOSES[row["purpose"]]
+            return _occurrences(row, now, timezone)
+        instant = parse_datetime(
+            row["phrase"], now=now, zone=timezone, language=row["language"], purpose=PURPOSES[row["purpose"]]
         ).at
-    except AmbiguousDateError as ambiguous:
-        return "ask: " + " | ".join(sorted(reading.at.isoformat() for _, reading in ambiguous.readings))
+    except AmbiguousDateError as error:
+        return "ask: " + " | ".join(sorted(candidate.at.isoformat() for _, candidate in error.readings))
     except (DateParseError, NoRhythm):
         return "refuse"
     except ParseError:
         return "ask: "
-    # Every command refuses a moment that has passed, and says so.
-    return (at,) if at > now else "refuse"
+    # Every command rejects a date in the past with an error.
+    return (instant,) if instant > now else "refuse"
 
 
 def _occurrences(row: Row, now: datetime, zone: str) -> str | tuple[datetime, ...]:
-    rhythm = parse_recurrence(row["phrase"])
-    at = anchor = find_first_occurrence(rhythm, zone, now)
-    if rhythm.parts.lacks_day or anchor is None:
+    recurrence = parse_recurrence(row["phrase"])
+    instant = anchor = find_first_occurrence(recurrence, zone, now)
+    if recurrence.parts.lacks_day or anchor is None:
         return "ask: "
-    found: list[datetime] = []
-    while at is not None and len(found) < row["expected"].count(";") + 1:
-        found.append(at)
-        at = find_next_occurrence(rhythm, zone, at, anchor)
-    return tuple(found)
+    occurrences: list[datetime] = []
+    while instant is not None and len(occurrences) < row["expected"].count(";") + 1:
+        occurrences.append(instant)
+        instant = find_next_occurrence(recurrence, zone, instant, anchor)
+    return tuple(occurrences)
 
 
 def judged(row: Row, answer: str | tuple[datetime, ...]) -> Verdict:
+    """Compare the result of `parse_row` with the row's expected value."""
     expected = row["expected"]
     if isinstance(answer, tuple):
         is_right = not expected.startswith(("ask", "refuse")) and answer == _instants(expected, ";")
         return Verdict.RIGHT if is_right else Verdict.WRONG
     if expected == "refuse":
-        # What is no rhythm may be refused with a question.
+        # An invalid recurrence may also be rejected with a question.
         return Verdict.RIGHT if answer == "refuse" or row["purpose"] == "rhythm" else Verdict.ASKED
     if not expected.startswith("ask: ") or not answer.startswith("ask: "):
         return Verdict.ASKED
@@ -93,23 +97,30 @@ def judged(row: Row, answer: str | tuple[datetime, ...]) -> Verdict:
 
 
 def _instants(text: str, separator: str) -> tuple[datetime, ...]:
-    return tuple(datetime.fromisoformat(each.strip()) for each in text.split(separator))
+    return tuple(datetime.fromisoformat(part.strip()) for part in text.split(separator))
 
 
 def measure(given: Iterable[Row]) -> tuple[dict[str, dict[str, int]], list[str]]:
-    """By language, and by language and kind ("en date"): rows, right and wrong; and a line for each failure."""
+    """Score the rows of a corpus.
+
+    Returns:
+        The counts "rows", "right" and "wrong" by language and by language and kind ("en date"), and a line
+            for each failure.
+    """
     counts: dict[str, Counter[str]] = {}
     failures: list[str] = []
     for row in given:
-        answer = copy_context().run(understood, row)  # Each has its own language.
-        verdict = judged(row, answer)
+        result = copy_context().run(understood, row)  # Each row sets its own input language.
+        verdict = judged(row, result)
         kind = row["id"].split("-", 1)[1].rsplit("-", 1)[0]
         for name in (row["language"], f"{row['language']} {kind}"):
             counts.setdefault(name, Counter()).update(
                 rows=1, right=int(verdict is Verdict.RIGHT), wrong=int(verdict is Verdict.WRONG)
             )
         if verdict is not Verdict.RIGHT:
-            shown = answer if isinstance(answer, str) else " ; ".join(_shown(at, row) for at in answer)
+            shown = (
+                result if isinstance(result, str) else " ; ".join(_shown(instant, row) for instant in result)
+            )
             failures.append(
                 f"{verdict.value}\t{row['id']}\t{row['phrase']}\t{row['purpose']}\t{row['expected']}\t{shown}"
             )
@@ -122,14 +133,15 @@ def _shown(at: datetime, row: Row) -> str:
 
 
 def main(arguments: list[str]) -> None:
+    """Print the scores and failures for the file named on the command line."""
     parser = argparse.ArgumentParser(
         prog="python -m tests.tools.score_dates", description=(__doc__ or "").split("\n")[0]
     )
     parser.add_argument("file", type=Path)
     parser.add_argument("--json", action="store_true", help="the figures of each language only")
-    given = parser.parse_args(arguments)
-    counts, failures = measure(rows(given.file))
-    if given.json:
+    options = parser.parse_args(arguments)
+    counts, failures = measure(rows(options.file))
+    if options.json:
         print(json.dumps({name: count for name, count in counts.items() if " " not in name}))
         return
     for name, count in sorted(counts.items()):

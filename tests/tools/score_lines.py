@@ -1,7 +1,8 @@
-"""What becomes of typed lines: `python -m tests.tools.score_lines [FILE] [--only WORD] [--all]`.
+"""Scoring of typed lines: `python -m tests.tools.score_lines [FILE] [--only WORD] [--all]`.
 
-Plays each line of tests/bot/parse/lines.tsv in the state that it names, and lists those that are not right. The
-head of that file describes its columns. What was done is read from the record, and from the answer.
+Runs each line of tests/bot/parse/lines.tsv in the state that it names, and lists those with the wrong
+result. The header of that file describes its columns. A line's effect is read from the audit log and the
+reply.
 """
 
 from __future__ import annotations
@@ -31,27 +32,27 @@ from tests.support.sqlite_pool import KeptFile
 TABLE = Path(__file__).parents[1] / "bot" / "parse" / "lines.tsv"
 CHANNEL = "#here"
 PEOPLE = dict(enumerate(("host", "ana", "ben", "cleo", "dan", "hal", "zoe"), 1))
-"""By their numbers in the record."""
+"""Names by participant number."""
 _WITH_PEOPLE = ("participant", "participants", "owners", "holders", "deputy", "from", "to")
-"""Facts of the record that are numbers of people."""
+"""Audit facts whose values are participant numbers."""
 _OFFER = re.compile(r"\[1\] (?!Edit|Open help)")
-"""A first button that leads on."""
+"""A first button that offers a way to continue."""
 
 
 class Verdict(Enum):
     RIGHT = "right"
-    """It did what was meant, or asked where it has to ask."""
+    """The line had its intended effect, or led to a question where one is required."""
     ASKED = "asked"
-    """It asked, though it could have done it."""
+    """The bot asked a question although it could have run the command."""
     REFUSED = "refused"
-    """It did nothing, though the line is clear."""
+    """The bot did nothing although the line is clear."""
     NOT_MEANT = "not meant"
-    """It did something else."""
+    """The line had an unintended effect."""
 
 
 @frozen
 class Line:
-    """One row of the table."""
+    """One row of the corpus."""
 
     id: str
     state: str
@@ -64,44 +65,52 @@ class Line:
 
 @frozen
 class Played:
+    """The reply to a line, its effect and the verdict."""
+
     line: Line
     answer: str
     done: tuple[str, ...]
-    """The new entries of the record, in words: `poll.opened P-1 closes=2026-12-04T23:59`."""
+    """Summaries of the new audit entries, such as `poll.opened P-1 closes=2026-12-04T23:59`."""
     verdict: Verdict
 
     def __str__(self) -> str:
-        said = " / ".join(self.answer.splitlines())
+        reply_text = " / ".join(self.answer.splitlines())
         return (
             f"{self.verdict.value:9}  {self.line.id}  {self.line.who}: {self.line.text}\n"
-            f"           did:  {'; '.join(self.done)[:200] or 'nothing'}\n           said: {said[:200]}"
+            f"           did:  {'; '.join(self.done)[:200] or 'nothing'}\n           said: {reply_text[:200]}"
         )
 
 
 @frozen
 class Table:
+    """The lines to score and the states in which they run."""
+
     lines: tuple[Line, ...]
     steps: Mapping[str, tuple[str, ...]]
-    """What makes each state: `ana: /poll "Adopt?"`, `=group` for all steps of another one, `+3d` or `+70min` for time
-    that passes."""
+    """The steps that set up each state.
+
+    A step is a command (`ana: /poll "Adopt?"`), another state's steps (`=group`) or a delay (`+3d`, `+70min`).
+    """
 
     def by_state(self) -> Mapping[str, Sequence[Line]]:
-        found: defaultdict[str, list[Line]] = defaultdict(list)
+        """Return the lines, grouped by the state in which they run."""
+        groups: defaultdict[str, list[Line]] = defaultdict(list)
         for line in self.lines:
-            found[line.state].append(line)
-        return found
+            groups[line.state].append(line)
+        return groups
 
     def steps_to(self, state: str) -> Iterator[tuple[str, str]]:
-        """Who says what."""
+        """Yield the user and the text of each step that sets up a state."""
         for step in self.steps[state]:
             if step.startswith("="):
                 yield from self.steps_to(step[1:])
             else:
-                who, _, text = step.partition(": ")
-                yield who, text
+                user, _, text = step.partition(": ")
+                yield user, text
 
 
 def read(path: Path = TABLE) -> Table:
+    """Parse a corpus file."""
     lines: list[Line] = []
     steps: dict[str, tuple[str, ...]] = {}
     for row in path.read_text(encoding="utf-8").splitlines():
@@ -114,38 +123,38 @@ def read(path: Path = TABLE) -> Table:
 
 
 async def play(table: Table, state: str, lines: Sequence[Line], kept: KeptFile) -> list[Played]:
-    """Plays lines that begin in this state. `group@23:30` is the state `group` at that time of day."""
+    """Run and judge each line in a state. `group@23:30` means the state `group` at that time of day."""
     name, _, hour = state.partition("@")
     start = datetime.combine(START, time.fromisoformat(hour or "09:00"), START.tzinfo)
-    played: list[Played] = []
+    results: list[Played] = []
     with kept.story() as url:
         async with _opened(World(url), start) as world:
-            for who, text in table.steps_to(name):
-                if who.startswith("+"):
-                    unit = "days" if who.endswith("d") else "minutes"
-                    await world.passes(**{unit: int(who.strip("+dmin"))})
+            for user, text in table.steps_to(name):
+                if user.startswith("+"):
+                    unit = "days" if user.endswith("d") else "minutes"
+                    await world.passes(**{unit: int(user.strip("+dmin"))})
                     continue
-                heard = await world.person(who).says(text, CHANNEL)
-                assert heard.ok, f"The state {name} cannot be made: {who}: {text}\n{heard.text}"
+                reply = await world.person(user).says(text, CHANNEL)
+                assert reply.ok, f"The state {name} cannot be made: {user}: {text}\n{reply.text}"
             before, seen = Snapshot(world), len(await _entries(world, 0))
         async with _opened(World(url, _without_posts), start) as world:
             for line in lines:
                 before.restore(world)
-                heard = await world.person(line.who).says(line.text, CHANNEL)
-                done = [_in_words(entry) for entry in await _entries(world, seen)]
-                verdict = _judged(line, heard, done)
-                played.append(Played(line, heard.text, tuple(map(" ".join, done)), verdict))
-    return played
+                reply = await world.person(line.who).says(line.text, CHANNEL)
+                entries = [_in_words(entry) for entry in await _entries(world, seen)]
+                verdict = _judged(line, reply, entries)
+                results.append(Played(line, reply.text, tuple(map(" ".join, entries)), verdict))
+    return results
 
 
 def _without_posts(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
-    """No line is judged by what the channel sees, so nothing is sent there."""
+    """Build an app that posts nothing, because no verdict depends on channel messages."""
     return everything(url, {}, clock)
 
 
 @asynccontextmanager
 async def _opened(world: World, start: datetime) -> AsyncIterator[World]:
-    world.stage.looks = False  # What fits the platforms is for the stories.
+    world.stage.looks = False  # The scenario tests check platform limits.
     world.stage.clock.move_to(start)
     await world.stage.open()
     try:
@@ -155,7 +164,7 @@ async def _opened(world: World, start: datetime) -> AsyncIterator[World]:
 
 
 async def _entries(world: World, after: int) -> list[audit.AuditEntry]:
-    """The record of the only group without so many of its first entries, oldest first."""
+    """List the only group's audit entries after sequence number `after`, oldest first."""
     return await world.reads(lambda tx: list(audit.entries(tx, 1, after)))
 
 
@@ -164,8 +173,8 @@ def _in_words(entry: audit.AuditEntry) -> list[str]:
     words = [entry.kind, PEOPLE[int(number[1])] if number else entry.subject]
     for name, value in json.loads(entry.body).get("facts", {}).items():
         values = value if isinstance(value, list) else [value]
-        if all(isinstance(each, str | int) for each in values):
-            named = [str(PEOPLE.get(each, each)) if name in _WITH_PEOPLE else str(each) for each in values]
+        if all(isinstance(item, str | int) for item in values):
+            named = [str(PEOPLE.get(item, item)) if name in _WITH_PEOPLE else str(item) for item in values]
             words.append(f"{name}={','.join(named).replace(' ', '_')}")
         elif isinstance(value, list):
             words.append(f"{name}={len(value)}")
@@ -173,8 +182,8 @@ def _in_words(entry: audit.AuditEntry) -> list[str]:
 
 
 def _judged(line: Line, heard: Heard, done: Sequence[Sequence[str]]) -> Verdict:
-    def holds(item: str) -> bool:
-        """`"words"` stand in the answer. Else an entry of the record has these words, or begins so."""
+    def matches(item: str) -> bool:
+        """Return whether a quoted item is in the reply, or an unquoted one matches an audit entry by prefixes."""
         if item.startswith('"'):
             return item.strip('"').casefold() in heard.text.casefold()
         kind, *words = item.split()
@@ -183,13 +192,15 @@ def _judged(line: Line, heard: Heard, done: Sequence[Sequence[str]]) -> Verdict:
             for entry in done
         )
 
-    acted = bool(done) or "] Undo" in heard.text  # What is only for oneself is not in the record.
-    if acted and line.never != "-" and any(map(holds, line.never.split(" | "))):
+    acted = bool(done) or "] Undo" in heard.text  # Personal actions are not in the audit log.
+    if acted and line.never != "-" and any(map(matches, line.never.split(" | "))):
         return Verdict.NOT_MEANT
     if acted or heard.ok:
         if line.must == "-":
             return Verdict.NOT_MEANT if acted else Verdict.RIGHT
-        if line.ask != "yes" and any(all(map(holds, way.split(" & "))) for way in line.must.split(" | ")):
+        if line.ask != "yes" and any(
+            all(map(matches, alternative.split(" & "))) for alternative in line.must.split(" | ")
+        ):
             return Verdict.RIGHT
         return Verdict.NOT_MEANT if acted else Verdict.ASKED
     asks = heard.why is ErrorCode.INCOMPLETE or _OFFER.search(heard.text) is not None
@@ -205,8 +216,8 @@ async def _main(arguments: Sequence[str]) -> None:
     parser.add_argument("--only", default="", metavar="WORD", help="lines that have this word")
     parser.add_argument("--all", action="store_true", help="lists the lines that are right, too")
     parser.add_argument("file", nargs="?", type=Path, default=TABLE, help="another table")
-    given = parser.parse_args(arguments)
-    table = read(given.file)
+    options = parser.parse_args(arguments)
+    table = read(options.file)
     count: Counter[Verdict] = Counter()
     with TemporaryDirectory() as folder:
         empty = Path(folder) / "empty.db"
@@ -215,10 +226,10 @@ async def _main(arguments: Sequence[str]) -> None:
         database.engine.dispose()
         with closing(KeptFile(empty)) as kept:
             for state, lines in table.by_state().items():
-                wanted = [line for line in lines if given.only in f"{line.id} {line.who}: {line.text}"]
-                for played in await play(table, state, wanted, kept) if wanted else ():
+                selected = [line for line in lines if options.only in f"{line.id} {line.who}: {line.text}"]
+                for played in await play(table, state, selected, kept) if selected else ():
                     count[played.verdict] += 1
-                    if given.all or played.verdict is not Verdict.RIGHT:
+                    if options.all or played.verdict is not Verdict.RIGHT:
                         print(played)
     print(", ".join(f"{verdict.value}: {count[verdict]}" for verdict in Verdict), "of", count.total())
 

@@ -1,44 +1,58 @@
-"""Which texts people read in a week and in a month. What a language still lacks of them, in the order of reading:
+"""A tool that lists the untranslated messages that users see in a typical week and month, in order of appearance.
+
+Usage:
 
     python -m tests.tools.translation_coverage de > de.po
-    # Fill it in, then:
-    python -m commands.locales.update de de.po
+    python -m commands.locales.update de de.po    # After translating de.po.
 
-They are found by a made-up language in which each text is its number. So nobody keeps a list.
+The messages are found by running scenarios in a pseudo-locale that translates each message as its number,
+so there is no list to maintain.
 """
 
 from __future__ import annotations
-
 import asyncio
 import re
 import sys
-from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
+from collections.abc import AsyncIterator
+from collections.abc import Iterable
+from collections.abc import Iterator
+from collections.abc import Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
-
-from babel.messages.catalog import Catalog, Message
+from babel.messages.catalog import Catalog
+from babel.messages.catalog import Message
 from babel.messages.pofile import write_po
-
-from adapters.console.gateway import Message as Post
 from adapters.console.play import perform
 from adapters.console.script import parse_script
-from adapters.email.gateway import OutgoingEmail, written
+from adapters.email.gateway import OutgoingEmail
+from adapters.email.gateway import written
 from adapters.web.routes.public import Pages
 from bot.engine.platform import HttpRequest
-from bot.i18n import Text, catalog
-from bot.models.interactions import Form, MessageContent, Response, UserLocale
-from bot.rendering.formatter import PlainMarkup, placeholders
-from bot.rendering.plain_text import plain_form, render_notification, render_plain_reply, render_plain_text
-from commands.locales.update import all_texts, read, texts_of
+from bot.i18n import Text
+from bot.i18n import catalog
+from bot.models.interactions import Form
+from bot.models.interactions import MessageContent
+from bot.models.interactions import Response
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup
+from bot.rendering.formatter import placeholders
+from bot.rendering.plain_text import plain_form
+from bot.rendering.plain_text import render_notification
+from bot.rendering.plain_text import render_plain_reply
+from bot.rendering.plain_text import render_plain_text
+from commands.locales.update import all_texts
+from commands.locales.update import read
+from commands.locales.update import texts_of
 from tests.support.harness import World
+from adapters.console.gateway import Message as ChannelPost
 
 MADE_UP = "ka"
-"""We have no translation into this language, and its dates have no Latin letters."""
+"""A language without a catalogue, whose dates have no Latin letters."""
 NUMBER = re.compile(r"⟦(\d+)⟧")
 Entry = tuple[str, str]
-"""A text as a catalogue knows it: its context and its words, or its singular."""
+"""The context of a message and its English text, or its singular."""
 
 WEEK = """
 ana: /group create "Lago" zone:Lima
@@ -81,60 +95,67 @@ ben: /settings
 ben: /vote P-9 yes
 ben: /poll "¿Otra vez?" asap
 """
-"""What members do in an ordinary week. A language begins with what they read in it."""
+"""What members do in a typical week. A new translation starts with the messages that this shows."""
 
 
 class Ours(PlainMarkup):
-    """Leaves out what people typed, and what they are to type."""
+    """A markup that omits user input and commands."""
 
     def typed(self, text: str) -> str:
+        """Omit user input."""
         return ""
 
     def code(self, text: str, reader: UserLocale) -> str:
+        """Omit commands and short ids."""
         return ""
 
 
 class Seen(PlainMarkup):
-    """The same, but for our own texts in it: usual names, and examples."""
+    """A markup that reduces user input and commands to the messages in them, such as examples."""
 
     def typed(self, text: str) -> str:
+        """Keep only the message numbers in user input."""
         return "".join(match[0] for match in NUMBER.finditer(text))
 
     def code(self, text: str, reader: UserLocale) -> str:
+        """Keep only the message numbers in a command."""
         return self.typed(text)
 
 
 class MadeUp:
-    """Where Convenor also speaks the made-up language. `texts` are all texts by their numbers."""
+    """A catalogue directory that adds the pseudo-locale, and a record of the messages shown in it."""
 
     def __init__(self, folder: Path) -> None:
-        said = [message for message in all_texts() if message.id]
-        self.texts = [entry(message) for message in said]
+        messages = [message for message in all_texts() if message.id]
+        self.texts = [entry(message) for message in messages]
+        """All messages, indexed by their number."""
         self.read: dict[Entry, str] = {}
-        """Those that people read, in that order, each with what first led to it."""
+        """The messages shown so far, in order, each with the script line that first produced it."""
         self._folder = folder
         folder.mkdir(exist_ok=True)
         for language in catalog.list_languages()[1:]:
             (folder / language).symlink_to(catalog.FOLDER / language)
         file = folder / MADE_UP / catalog.FILE
         file.parent.mkdir(parents=True)
-        file.write_text("\n".join(_numbered(said)), "utf-8")
+        file.write_text("\n".join(_numbered(messages)), "utf-8")
 
     @contextmanager
     def spoken(self) -> Iterator[None]:
-        before, catalog.FOLDER = catalog.FOLDER, self._folder
+        """Use this catalogue directory for the duration of a `with` block."""
+        previous, catalog.FOLDER = catalog.FOLDER, self._folder
         try:
             yield
         finally:
-            catalog.FOLDER = before
+            catalog.FOLDER = previous
 
     def hear(self, answer: Response | None, views: Iterable[MessageContent], line: str) -> str:
-        """Reads it all, and returns what is left without our texts: nobody could translate that."""
+        """Record the messages in some output, and return the remaining text, which is untranslatable."""
         with self.spoken():
             self.note(written_out(answer, views, Seen(), MADE_UP), line)
             return NUMBER.sub(" ", written_out(answer, views, Ours(), MADE_UP))
 
     def note(self, written: str, line: str) -> None:
+        """Record the messages whose numbers occur in rendered text."""
         for number in NUMBER.findall(written):
             self.read.setdefault(self.texts[int(number)], line)
 
@@ -142,12 +163,14 @@ class MadeUp:
 def _numbered(said: Sequence[Message]) -> Iterator[str]:
     yield 'msgid ""\nmsgstr "Plural-Forms: nplurals=1; plural=0;"\n'
     for number, message in enumerate(said):
-        one, *many = texts_of(message)
-        # Arguments in another order than the English one: no text may rely on it.
-        args = " ".join(f"{{{name}}}" for name in sorted(placeholders(one + "".join(many)), reverse=True))
+        singular, *plurals = texts_of(message)
+        # Reorder the placeholders, because no message may rely on their English order.
+        args = " ".join(
+            f"{{{name}}}" for name in sorted(placeholders(singular + "".join(plurals)), reverse=True)
+        )
         context = f"msgctxt {_quoted(message.context)}\n" if message.context else ""
-        plural = f"msgid_plural {_quoted(many[0])}\nmsgstr[0]" if many else "msgstr"
-        yield f'{context}msgid {_quoted(one)}\n{plural} "⟦{number}⟧ {args}"\n'
+        plural = f"msgid_plural {_quoted(plurals[0])}\nmsgstr[0]" if plurals else "msgstr"
+        yield f'{context}msgid {_quoted(singular)}\n{plural} "⟦{number}⟧ {args}"\n'
 
 
 def _quoted(text: str) -> str:
@@ -155,20 +178,21 @@ def _quoted(text: str) -> str:
 
 
 Heard = tuple[str, Response | None, tuple[MessageContent, ...]]
-"""A line of a script, its answer, and what was posted or edited."""
+"""A script line, its response, and the messages that were posted or edited."""
 
 
 async def heard(world: World, script: str) -> AsyncIterator[Heard]:
-    lines, faults = parse_script(script)
-    assert not faults
+    """Run a script and yield the output of each line."""
+    lines, errors = parse_script(script)
+    assert not errors
     posted: list[MessageContent] = []
-    look = world.stage.recorder.on_change
+    previous_callback = world.stage.recorder.on_change
 
-    def keep(post: Post) -> None:
-        look(post)
+    def capture(post: ChannelPost) -> None:
+        previous_callback(post)
         posted.append(post.view)
 
-    world.stage.recorder.on_change = keep
+    world.stage.recorder.on_change = capture
     for line in lines:
         await perform(world.stage, line)
         yield line.said, world.stage.answer, tuple(posted)
@@ -178,62 +202,66 @@ async def heard(world: World, script: str) -> AsyncIterator[Heard]:
 def written_out(
     answer: Response | None, views: Iterable[MessageContent], markup: PlainMarkup, language: str = ""
 ) -> str:
-    """All of it in one language, or as people read it: in the chat, on phones, and by e-mail."""
+    """Render a response, posts and their notifications, in `language` or else in each recipient's own."""
 
-    def reads(reader: UserLocale) -> UserLocale:
-        return replace(reader, language=language) if language else reader
+    def override_language(locale: UserLocale) -> UserLocale:
+        return replace(locale, language=language) if language else locale
 
-    said = []
+    parts = []
     if isinstance(answer, Form):
-        # The line to type stands last.
-        said.append(plain_form(answer, reads(answer.reader), markup=markup).rpartition("\n")[0])
+        # Drop the last line, which is the command to type.
+        parts.append(plain_form(answer, override_language(answer.reader), markup=markup).rpartition("\n")[0])
     elif answer is not None:
-        said.append(render_plain_reply(answer, reads(answer.reader), markup=markup))
-    for view in views:
-        seen = replace(view, reader=reads(view.reader))
-        said += render_plain_text(seen.blocks, seen.reader, markup=markup), render_notification(seen, markup)
-    return "\n".join(said)
+        parts.append(render_plain_reply(answer, override_language(answer.reader), markup=markup))
+    for content in views:
+        localized = replace(content, reader=override_language(content.reader))
+        parts += (
+            render_plain_text(localized.blocks, localized.reader, markup=markup),
+            render_notification(localized, markup),
+        )
+    return "\n".join(parts)
 
 
 def frame_of_letters(reader: UserLocale) -> str:
-    """What stands in each e-mail around what it says."""
+    """Render the fixed text that surrounds the content of every email."""
     label = Text("Open my inbox")
-    frame = OutgoingEmail(
+    email = OutgoingEmail(
         to="", subject="", said=(), reader=reader, label=label, link="", stop="/", answers=("ana", "")
     )
-    return written(frame, "")[0]
+    return written(email, "")[0]
 
 
 async def page(world: World, address: str, language: str) -> str:
-    """A public page, as a browser asks for it."""
-    asked = HttpRequest("GET", address, {}, {"accept-language": language}, b"")
-    sent = await Pages(world.app.engine, "https://forum.example.org").answer(asked)
-    assert sent.status == 200, address
-    return sent.body.decode()
+    """Request a public page in a language, and return its HTML."""
+    request = HttpRequest("GET", address, {}, {"accept-language": language}, b"")
+    response = await Pages(world.app.engine, "https://forum.example.org").answer(request)
+    assert response.status == 200, address
+    return response.body.decode()
 
 
 async def read_in(world: World, script: str, pages: Iterable[str] = ()) -> dict[Entry, str]:
-    """The texts that people read in a script and on pages."""
+    """Return the messages that a script, the email layout and some pages show, each with its origin."""
     with TemporaryDirectory() as folder:
-        made_up = MadeUp(Path(folder))
-        async for line, answer, views in heard(world, script):
-            made_up.hear(answer, views, line)
-        with made_up.spoken():
-            made_up.note(frame_of_letters(UserLocale(MADE_UP)), "an e-mail")
+        pseudo_locale = MadeUp(Path(folder))
+        async for line, response, contents in heard(world, script):
+            pseudo_locale.hear(response, contents, line)
+        with pseudo_locale.spoken():
+            pseudo_locale.note(frame_of_letters(UserLocale(MADE_UP)), "an e-mail")
             for address in pages:
-                made_up.note(await page(world, address, MADE_UP), f"the page {address}")
-        return made_up.read
+                pseudo_locale.note(await page(world, address, MADE_UP), f"the page {address}")
+        return pseudo_locale.read
 
 
 def entry(message: Message) -> Entry:
+    """Return the context and English text of a catalogue entry."""
     return message.context or "", texts_of(message)[0]
 
 
 def lacks(language: str, wanted: Iterable[Entry]) -> list[Entry]:
-    """Those texts that have no translation yet."""
-    there = read(language) if language in catalog.list_languages() else ()
-    done = {entry(message) for message in there if message.string and all(message.string)}
-    return [each for each in wanted if each not in done]
+    """List those of the messages that have no translation in a language."""
+    messages = read(language) if language in catalog.list_languages() else ()
+    translated = {entry(message) for message in messages if message.string and all(message.string)}
+    return [key for key in wanted if key not in translated]
 
 
 async def _in_world(script: str, pages: Iterable[str] = ()) -> dict[Entry, str]:
@@ -247,19 +275,20 @@ async def _in_world(script: str, pages: Iterable[str] = ()) -> dict[Entry, str]:
 
 
 def main(language: str) -> None:
+    """Write a `.po` file of a language's untranslated messages to standard output."""
     from tests.support.scenarios.french_month import MONTH, PAGES
 
     print("A week and a month are played first. This takes a minute or two.", file=sys.stderr)
     week = asyncio.run(_in_world(WEEK))
     month = {text: line for text, line in asyncio.run(_in_world(MONTH, PAGES)).items() if text not in week}
-    known = {entry(message): message for message in all_texts()}
+    messages = {entry(message): message for message in all_texts()}
     missing = Catalog(locale=language, fuzzy=False)
     for step, seen in (("week", week), ("month", month)):
-        left = lacks(language, seen)
-        print(f"{step}: {len(left)} texts to translate", file=sys.stderr)
-        for each in left:
-            message = known[each]
-            comment = f"{step}, {seen[each]}"
+        remaining = lacks(language, seen)
+        print(f"{step}: {len(remaining)} texts to translate", file=sys.stderr)
+        for key in remaining:
+            message = messages[key]
+            comment = f"{step}, {seen[key]}"
             missing.add(message.id, context=message.context, auto_comments=[comment])
     write_po(sys.stdout.buffer, missing, width=100)
 

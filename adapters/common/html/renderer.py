@@ -1,4 +1,7 @@
-"""Blocks as HTML. Nothing here knows a feature: what people can read in chat is a page."""
+"""Rendering of message blocks as HTML.
+
+The renderer knows no features, so any reply that can be shown in a chat can also be shown as a page.
+"""
 
 from __future__ import annotations
 
@@ -42,16 +45,16 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import split_lines
 
 LONG = 90
-"""Characters from which a heading is set smaller."""
+"""Length in characters from which a page title is set in smaller type."""
 _FEW = 3
-"""Columns that share the width of a phone."""
+"""Table columns that fit the width of a phone."""
 OPENS = "opens"
-"""The form of the commands that stand in sentences."""
+"""The id of the form that the buttons inside running text submit."""
 _PLAIN = PlainMarkup()
 
 
 class Html(str):
-    """What is written already: `Markup.format` takes it as it is."""
+    """A string of safe HTML, which `Markup.format` does not escape again."""
 
     __slots__ = ()
 
@@ -63,7 +66,7 @@ EMPTY_HTML = Html("")
 
 
 def hidden_inputs(**values: str) -> Html:
-    """Fields that nobody sees: `hidden(once="…")`."""
+    """Render a hidden `<input>` for each keyword argument."""
     return Html(
         "".join(
             f'<input type="hidden" name="{escape(name)}" value="{escape(value)}">'
@@ -73,7 +76,7 @@ def hidden_inputs(**values: str) -> Html:
 
 
 def without_links(html: str) -> Html:
-    """For the inside of a link or a button."""
+    """Remove `<a>` and `<button>` tags, so that the HTML can be nested in a link or button."""
     return Html(re.sub(r"</?(?:a|button)\b[^>]*>", "", html))
 
 
@@ -83,95 +86,101 @@ def _as_it_is(line: str) -> None:
 
 @frozen(kw_only=True)
 class Renderer:
-    """Draws for one reader.
-
-    `at` is the address of the group, such as `/harmattan`; `here` is the short id of the thing that the page shows.
-    `hidden` stands in every form (`hidden(once=…)`); without it nothing can be pressed, as for the public. `leads`
-    gives the address of a button that only leads to another page; `opens` tells of one that has no address, but only
-    opens something. `typed` says what stands on a page for something to
-    type: a command, or words; None leaves it as it is. `form` is the one that stands on the page (`PageArea.FORM`)."""
+    """A renderer of blocks as HTML, for one locale and one page."""
 
     reader: UserLocale
     at: str = ""
+    """The group's URL path, such as `/harmattan`."""
     here: str = ""
+    """The short id of the entity that the page shows."""
     hidden: Html = EMPTY_HTML
+    """Inputs to include in every form. Without them, as on public pages, no submit buttons are rendered."""
     leads: Callable[[Button], str] = lambda button: ""
+    """Returns the URL of a button that only navigates, and "" for any other button."""
     opens: Callable[[Button], bool] = lambda button: False
+    """Tells whether a button without a URL only opens something, and is therefore styled as a link."""
     typed: Callable[[str], Button | LazyText | None] = _as_it_is
+    """Returns the button or label that replaces text to be typed in a chat, or None to show it as code."""
     form: Html = EMPTY_HTML
+    """The form to show in the `PageArea.FORM` section."""
 
     def say(self, words: LazyText) -> str:
+        """Translate a text and render it as inline HTML."""
         return format_text(words, self.reader, HtmlMarkup(self.at, self.here, self._line)).replace(
             "\n", "<br>"
         )
 
     def _line(self, line: str) -> str:
-        """A command in a sentence is a link, or a button of the form that every page has for it."""
-        meant = self.typed(line)
-        if meant is None:
+        """Render a command in running text as a link, or as a button of the page's inline form."""
+        resolved = self.typed(line)
+        if resolved is None:
             return example(line)
-        if not isinstance(meant, Button):
-            return f"<strong>{self.say(meant)}</strong>"
-        label = self.say(meant.label)
-        if to := self.leads(meant):
-            return f'<a href="{escape(to)}">{label}</a>'
+        if not isinstance(resolved, Button):
+            return f"<strong>{self.say(resolved)}</strong>"
+        label = self.say(resolved.label)
+        if url := self.leads(resolved):
+            return f'<a href="{escape(url)}">{label}</a>'
         if not self.hidden:
             return label
-        opens = escape(f"{meant.path}?{urlencode(meant.values)}")
-        return f'<button class="link" form="{OPENS}" name="open" value="{opens}">{label}</button>'
+        target = escape(f"{resolved.path}?{urlencode(resolved.values)}")
+        return f'<button class="link" form="{OPENS}" name="open" value="{target}">{label}</button>'
 
     def label(self, words: LazyText) -> str:
-        """For an attribute: without tags."""
+        """Translate a text and escape it, without tags, for use as an attribute value."""
         return escape(format_text(words, self.reader, _PLAIN))
 
     def cards(self, blocks: Iterable[Block], level: int = 2) -> Html:
-        """Blocks one below the other; `level` is that of their headings."""
-        written: list[str] = []
+        """Render blocks in order, with their headings at the given level."""
+        parts: list[str] = []
         in_list = False
         previous: Block | None = None
         for block in blocks:
             if isinstance(block, ListItem) != in_list:
                 in_list = not in_list
-                written.append('<ul class="list">' if in_list else "</ul>")
+                parts.append('<ul class="list">' if in_list else "</ul>")
             if (
                 isinstance(block, ButtonRow)
                 and isinstance(previous, Select)
                 and previous.selected
                 and self.hidden
             ):
-                written[-1] = self._select(previous, block.buttons)
-            elif drawn := self._block(block, level):
-                written.append(drawn)
+                parts[-1] = self._select(previous, block.buttons)
+            elif html := self._block(block, level):
+                parts.append(html)
             previous = block
-        return Html("\n".join((*written, "</ul>") if in_list else written))
+        return Html("\n".join((*parts, "</ul>") if in_list else parts))
 
     def page(
         self, blocks: Sequence[Block], beside: Html | Markup = EMPTY_HTML, cited: Html = EMPTY_HTML
     ) -> Html:
-        """A whole page: the first heading names it. Beside the text stand what belongs to `PageArea.BESIDE` or else
-        the first facts, and `beside`. `cited` comes first there, unless the thing is still open."""
+        """Render blocks as the main content of a page, with the first block as its title.
+
+        The sidebar shows the `PageArea.BESIDE` section, or else the first field list, followed by
+        `sidebar`. The `citation` precedes that summary, or follows it while the entity is open.
+        """
         rest = list(blocks)
         top = [f'<p class="id"><bdi>{self.here}</bdi></p>'] if self.here else []
         if rest and isinstance(first := rest[0], Heading | Paragraph | StatusLine):
             top.append(self._title(first.line if isinstance(first, StatusLine) else first.text))
             rest = rest[1:]
         if rest and isinstance(rest[0], StatusLine):
-            state = self._block(rest.pop(0), 2)
-            if vote := next((each for each in rest if _area(each) is PageArea.VOTE), None):
+            status = self._block(rest.pop(0), 2)
+            if vote := next((block for block in rest if _area(block) is PageArea.VOTE), None):
                 assert isinstance(vote, Heading)
-                state = f'{state.removesuffix("</p>")} <a class="screen" href="#vote">{self.say(vote.text)}</a></p>'
-            top.append(state)
+                vote_link = f'<a class="screen" href="#vote">{self.say(vote.text)}</a>'
+                status = f"{status.removesuffix('</p>')} {vote_link}</p>"
+            top.append(status)
         elif rest and isinstance(lead := rest[0], Paragraph):
             top.append(f'<p class="lead">{self.say(lead.text)}</p>')
             rest = rest[1:]
-        short = _take_beside(rest)
+        summary = _take_beside(rest)
         main = "\n".join(map(self._section, _sections(rest)))
-        if short or beside:
+        if summary or beside:
             label = self.label(Text("In short"))
             is_open = any(isinstance(block, StatusLine) and block.tone is Tone.OPEN for block in blocks[:2])
-            first_of_all = self.cards(short) + cited if is_open else cited + self.cards(short)
-            column = f'<aside aria-label="{label}">{first_of_all}{beside}</aside>'
-            main = f'<div class="two"><div>{main}</div>\n{column}</div>'
+            sidebar_top = self.cards(summary) + cited if is_open else cited + self.cards(summary)
+            aside = f'<aside aria-label="{label}">{sidebar_top}{beside}</aside>'
+            main = f'<div class="two"><div>{main}</div>\n{aside}</div>'
         return Html("\n".join((*top, main)))
 
     def _section(self, blocks: Sequence[Block]) -> str:
@@ -190,40 +199,40 @@ class Renderer:
         return f'<h1 class="long">{title}</h1>' if len(title) >= LONG else f"<h1>{title}</h1>"
 
     def _block(self, block: Block, level: int) -> str:
-        say = self.say
+        render = self.say
         match block:
             case Heading():
-                return f"<h{level}>{say(block.text)}</h{level}>"
+                return f"<h{level}>{render(block.text)}</h{level}>"
             case Paragraph():
-                return f"<p>{say(block.text)}</p>"
+                return f"<p>{render(block.text)}</p>"
             case Footnote():
                 prefix = f"<bdi>{escape(block.id)}</bdi> · " if block.id and block.id != self.here else ""
-                return f'<p class="small">{prefix}{say(block.text)}</p>'
+                return f'<p class="small">{prefix}{render(block.text)}</p>'
             case StatusLine():
                 style = f"lead tone {block.tone}" if block.tone else "lead"
-                word = f'<span class="state">{say(block.word)}</span> ' if block.word else ""
-                return f'<p class="{style}">{word}{say(block.text)}</p>'
+                word = f'<span class="state">{render(block.word)}</span> ' if block.word else ""
+                return f'<p class="{style}">{word}{render(block.text)}</p>'
             case FieldList():
                 rows = (
-                    f"<div><dt>{say(label)}</dt><dd>{say(value)}</dd></div>" for label, value in block.rows
+                    f"<div><dt>{render(label)}</dt><dd>{render(value)}</dd></div>"
+                    for label, value in block.rows
                 )
                 return f'<dl class="facts">{"".join(rows)}</dl>'
             case Breakdown():
                 return self._breakdown(block)
             case Table():
                 return self._table(block)
-            case Quote(copied=True):  # For another place.
+            case Quote(copied=True):  # The text is meant to be copied elsewhere.
                 return replace(self, typed=_as_it_is)._block(replace(block, copied=False), level)
             case Quote(text, None):
-                return f'<blockquote class="text" dir="auto">{say(text)}</blockquote>'
-            case Quote(text, by):
-                assert by is not None
-                return (
-                    f'<div class="say"><p><strong>{say(by)}</strong></p><p dir="auto">{say(text)}</p></div>'
-                )
+                return f'<blockquote class="text" dir="auto">{render(text)}</blockquote>'
+            case Quote(text, author):
+                assert author is not None
+                byline = f"<p><strong>{render(author)}</strong></p>"
+                return f'<div class="say">{byline}<p dir="auto">{render(text)}</p></div>'
             case Expandable():
-                inside = self.cards(block.blocks, level + 1)
-                return f"<details><summary>{say(block.button.label)}</summary>{inside}</details>"
+                body = self.cards(block.blocks, level + 1)
+                return f"<details><summary>{render(block.button.label)}</summary>{body}</details>"
             case Divider():
                 return "<hr>"
             case ListItem():
@@ -236,10 +245,11 @@ class Renderer:
                 assert_never(block)
 
     def _entry(self, entry: ListItem) -> str:
-        """What waits has its buttons in place of a date."""
-        title, at = self.say(entry.title), f"/{entry.address}" if entry.address else self.at
-        to = escape(f"{at}/{entry.id}") if at and entry.id else ""
-        if link := to or (entry.shown_by and escape(self.leads(entry.shown_by))):
+        """Render a list item. A pending item shows its buttons instead of a date."""
+        title = self.say(entry.title)
+        group_path = f"/{entry.address}" if entry.address else self.at
+        url = escape(f"{group_path}/{entry.id}") if group_path and entry.id else ""
+        if link := url or (entry.shown_by and escape(self.leads(entry.shown_by))):
             title = f'<a href="{link}">{without_links(title)}</a>'
         parts = [f'<p class="title">{title}</p>']
         if entry.id and not entry.buttons:
@@ -248,36 +258,38 @@ class Renderer:
         if text := self.say(entry.text):
             parts.append(f"<p>{text}</p>")
         match entry.buttons:
-            case (Button(style=ButtonStyle.PRIMARY) as only,) if to:
-                parts.append(
-                    f'<p><a class="go" href="{to}"{self._named(only)}>{self.say(only.label)}</a></p>'
-                )
+            case (Button(style=ButtonStyle.PRIMARY) as button,) if url:
+                label = self.say(button.label)
+                parts.append(f'<p><a class="go" href="{url}"{self._named(button)}>{label}</a></p>')
             case buttons:
                 parts.append(self._buttons(buttons))
         return f"<li>{''.join(parts)}</li>"
 
-    # Numbers
+    # Charts and tables
 
     def _breakdown(self, block: Breakdown) -> str:
-        """A bar for each row, in the middle of its numbers. It is as long as all who could vote there."""
-        seats = block.seats or (0,) * len(block.rows)
-        lengths = [max(sum(numbers), all_) for (_, numbers), all_ in zip(block.rows, seats, strict=True)]
-        most, against = max(lengths, default=0) or 1, len(block.parts) - block.neutral - 1
+        """Render a bar chart with one row per group. Each bar is as long as the group's eligible voters."""
+        eligible_counts = block.seats or (0,) * len(block.rows)
+        lengths = [
+            max(sum(numbers), eligible)
+            for (_, numbers), eligible in zip(block.rows, eligible_counts, strict=True)
+        ]
+        max_length, against_index = max(lengths, default=0) or 1, len(block.parts) - block.neutral - 1
         rows = "".join(
             f'<tr><th scope="row">{self.say(label)}</th>'
-            f'<td aria-hidden="true">{_bar(numbers, length, most, against)}</td>'
+            f'<td aria-hidden="true">{_bar(numbers, length, max_length, against_index)}</td>'
             f"<td>{self._counted(block.parts, numbers)}</td></tr>"
             for (label, numbers), length in zip(block.rows, lengths, strict=True)
         )
-        key = self._key(block.parts, against) if block.seats else ""
-        return f'<table class="fold"><tbody>{rows}</tbody></table>{key}'
+        legend = self._key(block.parts, against_index) if block.seats else ""
+        return f'<table class="fold"><tbody>{rows}</tbody></table>{legend}'
 
     def _key(self, parts: Sequence[LazyText], against: int) -> str:
-        """What the parts of a bar mean, and its empty end."""
-        ones = ((*(int(place == part) for place in range(len(parts))),) for part in range(len(parts) + 1))
-        shown = zip(ones, (*parts, Text("not voted")), strict=True)
+        """Render the legend for a bar's segments and its empty remainder."""
+        samples = ((*(int(index == part) for index in range(len(parts))),) for part in range(len(parts) + 1))
+        entries = zip(samples, (*parts, Text("not voted")), strict=True)
         items = "".join(
-            f"<li>{_bar(numbers, 1, 1, against)}{self.say(label)}</li>" for numbers, label in shown
+            f"<li>{_bar(numbers, 1, 1, against)}{self.say(label)}</li>" for numbers, label in entries
         )
         return f'<ul class="key" aria-hidden="true">{items}</ul>'
 
@@ -308,71 +320,82 @@ class Renderer:
         style = "wide many" if len(block.head) > _FEW else "wide"
         return f'<div class="{style}" role="region" tabindex="0" aria-label="{label}">{table}</div>'
 
-    # What can be pressed
+    # Buttons and menus
 
     def _form(self, inside: str, style: str = "") -> str:
         if not self.hidden:
             return ""
-        shown = f' class="{style}"' if style else ""
-        return f'<form{shown} method="post" action="/do">{self.hidden}{inside}</form>'
+        class_attribute = f' class="{style}"' if style else ""
+        return f'<form{class_attribute} method="post" action="/do">{self.hidden}{inside}</form>'
 
     def _buttons(self, buttons: Sequence[Button]) -> str:
-        """What only leads to another page is a link; where it lacks a value, there is a field for that."""
-        links, fields, pressed = [], [], []
+        """Render a row of buttons.
+
+        A button that only navigates becomes a link, or a search field if one of its values is empty.
+        """
+        links, search_forms, submits = [], [], []
         for button in buttons:
             if button.to is not None:
-                continue  # To a message in a chat.
-            to = escape(self.leads(button))
-            lacks = next((name for name, value in button.values if not value), "")
-            if not to:
-                pressed.append(self._button(button))
-            elif lacks:
-                fields.append(self._search(button, to, lacks))
+                continue  # The button links to a chat message.
+            url = escape(self.leads(button))
+            missing_param = next((name for name, value in button.values if not value), "")
+            if not url:
+                submits.append(self._button(button))
+            elif missing_param:
+                search_forms.append(self._search(button, url, missing_param))
             else:
                 style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
-                links.append(f'<a{style} href="{to}">{self.say(button.label)}</a>')
+                links.append(f'<a{style} href="{url}">{self.say(button.label)}</a>')
         row = f"<p>{' · '.join(links)}</p>" if links else ""
-        return "".join((*fields, row, self._form("".join(pressed), "row") if pressed else ""))
+        return "".join((*search_forms, row, self._form("".join(submits), "row") if submits else ""))
 
     def _search(self, button: Button, to: str, name: str) -> str:
-        label, example = self.label(button.label), self.label(button.about or button.label)
-        field = f'<input type="search" name="{name}" aria-label="{example}" placeholder="{example}" maxlength="100">'
+        label = self.label(button.label)
+        placeholder = self.label(button.about or button.label)
+        field = (
+            f'<input type="search" name="{name}" aria-label="{placeholder}" '
+            f'placeholder="{placeholder}" maxlength="100">'
+        )
         return f'<form class="row screen" role="search" action="{to}">{field}<button>{label}</button></form>'
 
     def _button(self, button: Button) -> str:
-        """Answers to a question look alike; what only leads to them is filled, and what leads elsewhere is a link."""
+        """Render a submit button.
+
+        Options of a question look alike, a primary button is filled, and navigation is styled as a link.
+        """
         style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
         if not style and self.opens(button):
             style = ' class="link"'
-        token, about = escape(encode_payload(button.path, button.values)), self._named(button)
-        return f'<button{style} name="press" value="{token}"{about}>{self.say(button.label)}</button>'
+        payload = escape(encode_payload(button.path, button.values))
+        aria_label = self._named(button)
+        return f'<button{style} name="press" value="{payload}"{aria_label}>{self.say(button.label)}</button>'
 
     def _named(self, button: Button) -> str:
-        """For people who hear it alone."""
+        """Render an `aria-label` for screen reader users, who hear the button without its context."""
         if button.about is None:
             return ""
-        whole = Text("{label}: {about}", label=button.label, about=button.about)
-        return f' aria-label="{self.label(whole)}"'
+        text = Text("{label}: {about}", label=button.label, about=button.about)
+        return f' aria-label="{self.label(text)}"'
 
     def _menu(self, menu: Select) -> str:
-        """A menu of commands is a list: one press is enough."""
+        """Render a menu of commands as a list, so that each takes a single click."""
         items = []
         for option in menu.options:
             path, values = decode_payload(option.value)
             button = Button(option.label, path, tuple(values.items()))
-            to = escape(self.leads(button))
-            items.append(f'<a href="{to}">{self.say(button.label)}</a>' if to else self._button(button))
-        listed = "".join(f"<li>{item}</li>" for item in items)
-        return self._form(f'<p class="small">{self.say(menu.label)}</p><ul class="menu">{listed}</ul>')
+            url = escape(self.leads(button))
+            items.append(f'<a href="{url}">{self.say(button.label)}</a>' if url else self._button(button))
+        list_items = "".join(f"<li>{item}</li>" for item in items)
+        return self._form(f'<p class="small">{self.say(menu.label)}</p><ul class="menu">{list_items}</ul>')
 
     def _select(self, select: Select, actions: Sequence[Button] = ()) -> str:
-        """Render all options as radio buttons, or as checkboxes where several may be picked.
+        """Render all options as radio buttons, or as checkboxes where several may be selected.
 
-        `actions` are further submit buttons of the same form, so they act on what the reader has selected.
+        `actions` are further submit buttons of the same form, so they act on what the user has selected.
         """
-        kind = 'type="checkbox"' if select.most > 1 else 'type="radio" required'
-        picks = "".join(
-            f'<label class="pick"><input {kind} name="pick" value="{escape(option.value)}"'
+        input_type = 'type="checkbox"' if select.most > 1 else 'type="radio" required'
+        options = "".join(
+            f'<label class="pick"><input {input_type} name="pick" value="{escape(option.value)}"'
             f"{' checked' if option.value == select.selected else ''}>"
             f"<span>{self.say(option.label)}{self._about(option.about)}</span></label>"
             for option in select.options
@@ -388,7 +411,8 @@ class Renderer:
             (submit(replace(select.asking, label=label), ' class="go"'), *map(submit, actions))
         )
         return self._form(
-            f'<fieldset><legend>{self.say(select.label)}</legend>{picks}</fieldset><p class="row">{buttons}</p>'
+            f"<fieldset><legend>{self.say(select.label)}</legend>{options}</fieldset>"
+            f'<p class="row">{buttons}</p>'
         )
 
     def _about(self, words: LazyText | None) -> str:
@@ -400,7 +424,7 @@ def _area(block: Block) -> PageArea | None:
 
 
 def _sections(blocks: Iterable[Block]) -> list[list[Block]]:
-    """Each heading with what follows it. A divider that ends an area is left out."""
+    """Split blocks at each heading. A divider that ends a page area also splits, and is dropped."""
     sections: list[list[Block]] = [[]]
     for block in blocks:
         if isinstance(block, Divider) and sections[-1] and _area(sections[-1][0]):
@@ -409,26 +433,29 @@ def _sections(blocks: Iterable[Block]) -> list[list[Block]]:
             sections.append([block])
         else:
             sections[-1].append(block)
-    return [each for each in sections if each]
+    return [section for section in sections if section]
 
 
 def _take_beside(blocks: list[Block]) -> list[Block]:
-    """Takes what stands beside the text out of `blocks`."""
-    start = next((place for place, block in enumerate(blocks) if _area(block) is PageArea.BESIDE), None)
+    """Remove the sidebar's blocks from `blocks`, and return them."""
+    start = next((index for index, block in enumerate(blocks) if _area(block) is PageArea.BESIDE), None)
     if start is not None:
         end = start + len(_sections(blocks[start:])[0])
-    elif (
-        facts := next((at for at, block in enumerate(blocks) if isinstance(block, FieldList)), None)
-    ) is None:
-        return []
     else:
-        start, end = facts - (facts > 0 and isinstance(blocks[facts - 1], Heading)), facts + 1
-    taken, blocks[start:end] = blocks[start:end], []
-    return taken
+        field_list_index = next(
+            (index for index, block in enumerate(blocks) if isinstance(block, FieldList)), None
+        )
+        if field_list_index is None:
+            return []
+        has_heading = field_list_index > 0 and isinstance(blocks[field_list_index - 1], Heading)
+        start = field_list_index - 1 if has_heading else field_list_index
+        end = field_list_index + 1
+    sidebar, blocks[start:end] = blocks[start:end], []
+    return sidebar
 
 
 def first_line(blocks: Iterable[Block]) -> LazyText:
-    """What names a page, or says what was done."""
+    """Return the first heading, paragraph, status line or quoted line, or "Inbox" if there is none."""
     for block in blocks:
         if isinstance(block, Heading | Paragraph):
             return block.text
@@ -440,7 +467,7 @@ def first_line(blocks: Iterable[Block]) -> LazyText:
 
 
 def form_button(blocks: Iterable[Block]) -> Button | None:
-    """The button whose form stands on a page."""
+    """Return the button whose form is embedded in the page, or None."""
     for heading, *others in _sections(blocks):
         if _area(heading) is PageArea.FORM and others and isinstance(others[0], ButtonRow):
             return others[0].buttons[0]
@@ -448,19 +475,26 @@ def form_button(blocks: Iterable[Block]) -> Button | None:
 
 
 def _bar(numbers: Sequence[int], length: int, most: int, against: int) -> str:
-    """One part after the other, in a frame of its `length`; the longest of all rows is `most`. `against` is the
-    place of the part that counts against."""
+    """Render a stacked bar as SVG.
 
-    def parts() -> Iterator[str]:
+    Args:
+        numbers: The length of each segment.
+        length: The length of the frame around the segments.
+        max_length: The length of the chart's longest bar, which sets the scale.
+        against_index: The index of the segment for votes against.
+    """
+
+    def render_segments() -> Iterator[str]:
         start = 0
-        for place, number in enumerate(numbers):
+        for index, number in enumerate(numbers):
             if number:
-                style = "for" if not place else "against" if place == against else "apart"
+                style = "for" if not index else "against" if index == against else "apart"
                 size = 'y="2" height="6"' if style == "apart" else 'height="10"'
                 yield f'<rect class="{style}" x="{start}" width="{number}" {size}/>'
             start += number
 
     return (
         f'<svg class="bar" viewBox="0 0 {most} 10" preserveAspectRatio="none">'
-        f'<rect class="rest" width="{length}" height="10" vector-effect="non-scaling-stroke"/>{"".join(parts())}</svg>'
+        f'<rect class="rest" width="{length}" height="10" vector-effect="non-scaling-stroke"/>'
+        f"{''.join(render_segments())}</svg>"
     )

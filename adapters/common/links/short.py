@@ -1,4 +1,4 @@
-"""Short links: an invitation to somebody who does not know us has to look like a link, and not like a trick."""
+"""Short links, which look less suspicious than signed ones to a recipient who does not know Convenor."""
 
 from __future__ import annotations
 
@@ -12,28 +12,31 @@ from bot.ports import ENDING, Vault
 from bot.system import generate_key
 
 OTHER: Final = "/no"
-"""Behind a short link: the second one that it stands for."""
+"""Appended to a short link to select its second token, which declines an invitation."""
 
 
 async def shorten(vault: Vault, account: AccountRef, *links: str, until: datetime | None = None) -> str:
-    """26 letters that stand for these signed links. Only their hash is kept, and goes with the account. Who never
-    follows the link has none: what they wrote is forgotten after the day `until`, which the letters name."""
-    short = b32encode(urlsafe_b64decode(f"{generate_key()}==")).decode().rstrip("=").lower()
-    short += f"-{until:%Y%m%d}" if until else ""
-    await vault.put(_space(short), str(account), " ".join(links))
-    return short
+    """Store signed tokens under a random 26-character code, and return the code.
+
+    Only the code's hash is stored. The entry is erased with the account. A visitor who never follows the
+    link has no account, so their entry is deleted after the day `until`, which is appended to the code.
+    """
+    code = b32encode(urlsafe_b64decode(f"{generate_key()}==")).decode().rstrip("=").lower()
+    code += f"-{until:%Y%m%d}" if until else ""
+    await vault.put(_space(code), str(account), " ".join(links))
+    return code
 
 
 async def lengthen(vault: Vault, written: str) -> str:
-    """What a link stands for; a long one for itself."""
+    """Return the signed token for a short code. Signed tokens and unknown codes are returned unchanged."""
     if "." in written:
         return written
-    short = written.removesuffix(OTHER)
-    links = "".join((await vault.all(_space(short))).values()).split()
-    place = written.endswith(OTHER)
-    return links[place] if place < len(links) else written
+    code = written.removesuffix(OTHER)
+    tokens = "".join((await vault.all(_space(code))).values()).split()
+    index = written.endswith(OTHER)
+    return tokens[index] if index < len(tokens) else written
 
 
 def _space(short: str) -> str:
-    day, space = short.partition("-")[2], f"short link {sha256(short.encode()).hexdigest()}"
-    return f"{ENDING}{day} {space}" if day.isdecimal() else space
+    day, namespace = short.partition("-")[2], f"short link {sha256(short.encode()).hexdigest()}"
+    return f"{ENDING}{day} {namespace}" if day.isdecimal() else namespace

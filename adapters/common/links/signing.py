@@ -1,26 +1,38 @@
-"""What only we can have written: links, sessions, and the mark of each page. All of them say who it is."""
+"""Signed tokens for links, sessions and forms, each of which identifies a user."""
 
 from __future__ import annotations
-
 import hmac
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import field, fields, replace
-from datetime import UTC, datetime, timedelta
+from dataclasses import field
+from dataclasses import fields
+from dataclasses import replace
+from datetime import UTC
+from datetime import datetime
+from datetime import timedelta
 from enum import StrEnum
 from hashlib import sha256
-from typing import Any, Final
-
-from itsdangerous import BadData, TimestampSigner, URLSafeTimedSerializer
-from itsdangerous.encoding import base64_decode, base64_encode
-
+from typing import Any
+from typing import Final
+from itsdangerous import BadData
+from itsdangerous import TimestampSigner
+from itsdangerous import URLSafeTimedSerializer
+from itsdangerous.encoding import base64_decode
+from itsdangerous.encoding import base64_encode
 from adapters.common.rate_limits import Together
-from bot.addresses import WEB_PLATFORM, AccountRef
+from bot.addresses import WEB_PLATFORM
+from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.models.auth import REVERT_PERIOD, AuthLevel
+from bot.models.auth import REVERT_PERIOD
+from bot.models.auth import AuthLevel
 from bot.models.webhooks import Networks
-from bot.ports import ADDRESSES, ENDING, Clock, UnavailableError, Vault
+from bot.ports import ADDRESSES
+from bot.ports import ENDING
+from bot.ports import Clock
+from bot.ports import UnavailableError
+from bot.ports import Vault
 from bot.system import generate_key
 
 _SECRETS: Final = "secrets of commands"
@@ -28,17 +40,17 @@ REVERT_PATH: Final = "/in/revert/"
 
 
 class LinkPurpose(StrEnum):
-    """What a pass is good for. No pass of one use is good for another."""
+    """The purpose of a signed token. A token signed for one purpose is invalid for all others."""
 
     LINK = "link"
     SESSION = "session"
     CALENDAR = "calendar"
-    """Reads the calendar of the group at `place`, and nothing else."""
+    """Reads the calendar of the group at `group_address`, and nothing else."""
     PAGE = "page"
     SAID = "said"
-    """Names an answer: `path` is the id of its request."""
+    """Identifies a stored reply. Its `path` is the id of the request."""
     REVERT = "revert"
-    """Reverses the change of address that `key` names."""
+    """Reverses the email address change that `key` identifies."""
 
 
 LIFETIMES: Final = {
@@ -53,38 +65,41 @@ LIFETIMES: Final = {
 
 @frozen
 class LinkClaims:
-    """Who comes in. `user` is the key of their account on the web; empty for somebody who has none yet."""
+    """The contents of a signed token.
+
+    Fields are serialised by position, so new fields must be added at the end.
+    """
 
     user: str
+    """The key of the user's web account. Empty for a visitor who has none yet."""
     path: str = ""
-    """The command that a link leads to, with what is `given` to it. Empty: the inbox."""
+    """The command that a link opens. Empty for the inbox."""
     given: Mapping[str, str] = field(default_factory=dict)
     place: str = ""
-    """The address of the group where a link or a page is. There, things have the names that people give them."""
+    """The address of the group that a link or page belongs to. If it is set, entities are named by short id."""
     mail: str = ""
-    """The e-mail address to which the link was sent, where it is not known as theirs yet."""
+    """The email address that the link was sent to, if it is not yet confirmed as the user's."""
     name: str = ""
-    """What somebody is called whom we do not know yet."""
+    """The name that an unknown visitor entered."""
     by_link: bool = False
-    """For a page: it was opened by a link, and needs no session."""
+    """For a page: whether a link opened it, in which case it needs no session."""
     key: str = ""
-    """For a page, a session or a link: no other one has it."""
+    """The unique id of a page, session or link."""
     more: int = 0
-    """For a link: how many days longer than usual it works."""
+    """For a link: the days by which its usual lifetime is extended."""
     opened: str = ""
-    """For a page: the mark of the link that opened it. For a session: those of all links that were opened in it."""
+    """For a page: the id of the link that opened it. For a session: those of all its links, space-separated."""
     kept: bool = False
-    """For a session: it outlives the browser."""
+    """For a session: whether it survives closing the browser."""
     starts: bool = False
-    """They may start a group."""
     about: str = ""
-    """For a link, and a page that it opened: all that it opens once it was used (`scope.py`)."""
+    """For a link and its page: space-separated hashes of what it can access after its first use (`LinkScope`)."""
     is_limited: bool = False
-    """For the same: it never opens more."""
+    """For a link and its page: whether it is restricted to its scope from the start."""
     ends: str = ""
-    """For a page that a link opened: a day, such as 20270120, after which both have ended."""
+    """For a page that a link opened: a date, such as 20270120, after which both have expired."""
     is_verified: bool = False
-    """For a link: its email had no other purpose than signing in. For a session: such a link or a code began it."""
+    """For a link: its email was sent only for signing in. For a session: such a link or a code started it."""
     started_at: int = 0
     """For a session: the Unix time at which it was authenticated. Signing it again does not escape a revocation."""
     is_unreported: bool = False
@@ -92,7 +107,7 @@ class LinkClaims:
 
     @property
     def auth(self) -> AuthLevel:
-        """The level of a session, or of a page that a link opened without one."""
+        """The authentication level of a session, or of a page that a link opened without one."""
         if self.ends or self.is_limited:
             return AuthLevel.LINK
         if self.is_verified:
@@ -101,15 +116,16 @@ class LinkClaims:
 
     @property
     def account(self) -> AccountRef:
+        """The user's web account."""
         return AccountRef(WEB_PLATFORM, "", self.user)
 
 
 class BadSignatureError(Exception):
-    """Nobody but us can write this, and we did not."""
+    """A token or form submission is malformed, or was not signed by this installation."""
 
 
 class LinkExpiredError(Exception):
-    """It was good once."""
+    """A correctly signed token has expired or has been revoked."""
 
     def __init__(self, was: LinkClaims) -> None:
         super().__init__(was.path)
@@ -117,8 +133,17 @@ class LinkExpiredError(Exception):
 
 
 class LinkSigner:
-    """Signs with the secret of the installation. `url` is the public address, without a slash at its end. `mails`:
-    people can ask for a link by e-mail."""
+    """The implementation of `WebLinks`, which signs and verifies tokens with the installation's secret.
+
+    Args:
+        secret: The installation's secret key.
+        url: The public URL, without a trailing slash.
+        clock: The clock that dates and expires tokens.
+        sends_email: Whether users can request a link by email.
+        can_store_secrets: Whether commands can store secrets in the vault.
+        anyone_can_create: Whether anyone may create a group.
+        webhook_networks: The private networks that webhooks may reach.
+    """
 
     def __init__(
         self,
@@ -142,91 +167,114 @@ class LinkSigner:
         self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
         self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
         self.vault: Vault | None = None
-        """It is there once the program runs."""
+        """The vault, which is set when the application starts."""
         self._signers = {
-            use: URLSafeTimedSerializer(
+            purpose: URLSafeTimedSerializer(
                 secret,
-                use.value,
+                purpose.value,
                 signer=OurTime,
                 signer_kwargs={"digest_method": sha256, "key_derivation": "hmac"},
             )
-            for use in LinkPurpose
+            for purpose in LinkPurpose
         }
 
     def sign(self, use: LinkPurpose, who: LinkClaims) -> str:
-        values = [getattr(who, each.name) for each in fields(who)]
+        """Serialise and sign claims as a timestamped token for one purpose."""
+        values = [getattr(who, claim.name) for claim in fields(who)]
         while not values[-1]:
             values.pop()
         return str(self._signers[use].dumps(values))
 
     def read(self, use: LinkPurpose, written: str) -> tuple[LinkClaims, datetime]:
-        """The pass, and when it was made. Raises BadSignatureError, LinkExpiredError."""
+        """Verify a token, and return its claims and the time (UTC) at which it was signed.
+
+        Revocations are checked by `SessionManager.verify_token`, not here.
+
+        Raises:
+            BadSignatureError: The token is not valid for this purpose.
+            LinkExpiredError: The token has expired.
+        """
         try:
             signature = written.rpartition(".")[2]
             if base64_encode(base64_decode(signature)) != signature.encode():
-                raise BadSignatureError  # Other letters can mean the same bytes.
-            values, made = self._signers[use].loads(written, return_timestamp=True)
-        except (BadData, UnicodeEncodeError) as odd:
-            raise BadSignatureError from odd
-        who = LinkClaims(*values)
-        if self._clock.now() - made > LIFETIMES[use] + timedelta(days=who.more):
-            raise LinkExpiredError(who)
-        return who, made.astimezone(UTC)
+                raise BadSignatureError  # Several base64 spellings decode to the same bytes. Accept only one.
+            values, signed_at = self._signers[use].loads(written, return_timestamp=True)
+        except (BadData, UnicodeEncodeError) as error:
+            raise BadSignatureError from error
+        claims = LinkClaims(*values)
+        if self._clock.now() - signed_at > LIFETIMES[use] + timedelta(days=claims.more):
+            raise LinkExpiredError(claims)
+        return claims, signed_at.astimezone(UTC)
 
     def mark(self, nonce: str) -> str:
-        """For the Message-ID of an e-mail: 128 bits that only its reader can know, the same for each try."""
+        """Derive 128 unguessable bits from a nonce, as hex digits.
+
+        The same nonce gives the same digest, so an email keeps its Message-ID when it is retried.
+        """
         return hmac.digest(self._mail_key, nonce.encode(), "sha256").hex()[:32]
 
     def page(self, who: LinkClaims) -> str:
-        """The mark of a new page: it stands in each of its forms."""
+        """Sign a token for a new page, to be included in each of its forms."""
         return self.sign(
             LinkPurpose.PAGE, replace(who, path="", given={}, key=generate_key(), more=0, kept=False)
         )
 
     def link(self, who: LinkClaims) -> str:
-        """No two are alike, also within one second: the other one may have been used."""
+        """Return the URL of a new personal link.
+
+        Each URL is unique, even within one second, because an earlier link may already be used.
+        """
         return f"{self.url}/in/{self.sign(LinkPurpose.LINK, replace(who, key=generate_key()[:6]))}"
 
     def way_in(self, account: AccountRef | None = None) -> str:
-        """For commands: a link that opens somebody's inbox; without an account the page where one asks for a link."""
+        """Return a personal link to the account's inbox, or the sign-in page's URL if there is no account."""
         return f"{self.url}/in" if account is None else self.link(LinkClaims(account.user))
 
     def address_of(self, tx: Any, account: AccountRef) -> str:
-        with suppress(UnavailableError):  # It was written with another key.
+        """Return the account's email address, or "" if it is unknown or cannot be decrypted."""
+        with suppress(UnavailableError):  # The address was encrypted with another key.
             return (self.vault and self.vault.read(tx, ADDRESSES, str(account))) or ""
         return ""
 
     def asked_together(self, account: AccountRef) -> int:
+        """Count the accounts that asked to join from this account's network in the last 24 hours."""
         return self.together.how_many(str(account))
 
     def keep_secret(self, tx: Any, key: str, value: str) -> None:
-        assert self.vault is not None, "the program runs"
+        """Store a command's secret in the vault."""
+        assert self.vault is not None, "the vault is set at start-up"
         self.vault.write(tx, _SECRETS, key, value)
 
     def secret(self, tx: Any, key: str) -> str:
+        """Return a command's secret, or "" if it is missing or cannot be decrypted."""
         with suppress(UnavailableError):
             return (self.vault and self.vault.read(tx, _SECRETS, key)) or ""
         return ""
 
     def known_by(self, tx: Any, address: str) -> Sequence[AccountRef]:
-        assert self.vault is not None, "the program runs"
+        """List the accounts that the vault finds under an email address."""
+        assert self.vault is not None, "the vault is set at start-up"
         return [AccountRef.parse(ref) for ref in self.vault.found(tx, ADDRESSES, address)]
 
     def keep(self, tx: Any, account: AccountRef, address: str) -> None:
-        assert self.vault is not None, "the program runs"
+        """Store the account's email address in the vault."""
+        assert self.vault is not None, "the vault is set at start-up"
         self.vault.write(tx, ADDRESSES, str(account), address)
 
     def keep_previous_address(
         self, tx: Any, account: AccountRef, key: str, address: str, until: datetime
     ) -> None:
-        assert self.vault is not None, "the program runs"
+        """Store a replaced email address until a given day, so that the change can be reversed."""
+        assert self.vault is not None, "the vault is set at start-up"
         self.vault.write(tx, _make_previous_space(key, until), str(account), address)
 
     def find_previous_address(self, tx: Any, account: AccountRef, key: str, until: datetime) -> str | None:
-        assert self.vault is not None, "the program runs"
+        """Return the email address that a change replaced, or None."""
+        assert self.vault is not None, "the vault is set at start-up"
         return self.vault.read(tx, _make_previous_space(key, until), str(account))
 
     def make_revert_url(self, account: AccountRef, key: str) -> str:
+        """Return the URL that reverses a change of email address."""
         return f"{self.url}{REVERT_PATH}{self.sign(LinkPurpose.REVERT, LinkClaims(account.user, key=key))}"
 
 

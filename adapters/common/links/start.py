@@ -1,4 +1,4 @@
-"""Who may create a group in the browser, and the link that creates the first one."""
+"""The policy for creating groups in the browser, and the link that creates the first one."""
 
 from enum import StrEnum
 
@@ -7,14 +7,14 @@ from bot.framework.buttons import START
 
 
 class WhoStarts(StrEnum):
-    """Who can start a group in the browser."""
+    """The policy for who may create a group in the browser."""
 
     MEMBERS = "members"
-    """Who belongs to a group on this server. The operator starts the first one: by a link, or on this machine."""
+    """Members of any group on this server. The operator creates the first group, by link or on this machine."""
     EVERYBODY = "everybody"
     NOBODY = "nobody"
 
 
 def first_link(links: LinkSigner) -> str:
-    """For the operator, while there is no group."""
+    """Return a link with which the operator can create a group while there is none."""
     return links.link(LinkClaims("", START, starts=True))

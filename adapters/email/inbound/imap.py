@@ -1,6 +1,8 @@
-"""The mailbox in which answers arrive, read by IMAP. Headers come first: what answers none of our e-mails stays there,
-unread. What was dealt with is deleted, since votes should not lie in a mailbox. What could not be read
-gets a flag, and is not tried again while it has it."""
+"""The IMAP client for the mailbox in which replies arrive.
+
+Headers are fetched first, and unrelated emails are left unread. Processed emails are deleted, because votes
+should not remain in a mailbox. Unreadable emails are flagged, and are skipped while they have the flag.
+"""
 
 from __future__ import annotations
 
@@ -26,55 +28,54 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 PATIENCE: Final = 30.0
-"""Seconds that we wait for an answer of the server."""
 IDLE: Final = 300
-"""Seconds after which we look, also where the server said nothing."""
+"""How long to wait in IDLE before checking the mailbox anyway."""
 WITHOUT_IDLE: Final = 60.0
-"""The same for a server that never says anything by itself."""
+"""The interval between checks if the server does not support IDLE."""
 AGAIN: Final = 60.0
-"""Seconds until we try again, after a fault."""
 RECENT: Final = timedelta(days=60)
-"""Older e-mails are not looked at."""
+"""Older emails are ignored."""
 
 
 class Handling(Enum):
-    """What becomes of an e-mail."""
+    """The action to take on an email in the mailbox."""
 
     LEAVE = auto()
-    """It is for people who read that mailbox."""
+    """Leave it unread, for the people who read this mailbox."""
     READ = auto()
-    """Its headers do not say enough."""
+    """Fetch the whole email, because its headers are not enough."""
     DELETE = auto()
     SET_ASIDE = auto()
+    """Flag it as unreadable."""
 
 
 Take = Callable[[bytes, bool], Coroutine[None, None, Handling]]
-"""(e-mail, whether it is more than its headers): deals with it."""
+"""A function that processes a raw email. Its second argument is false if only the headers were fetched."""
 
 
 class Mailbox:
-    """Reads in a thread of its own."""
+    """A watcher that reads an IMAP mailbox in a worker thread."""
 
     def __init__(self, url: str, clock: Clock) -> None:
         self._url, self._clock = url, clock
         self._open: BaseMailBox | None = None
         self._ends = Event()
         self.trouble = ""
-        """Why nothing is read now."""
+        """The reason why the mailbox cannot be read. Empty while it can."""
         self.set_aside = 0
-        """How many e-mails, since we started."""
+        """The number of emails that were flagged as unreadable since start-up."""
 
     async def run(self, take: Take) -> None:
-        """Until it is cancelled. What goes wrong is tried again."""
+        """Pass each new email to the handler until cancelled, reconnecting after errors."""
         loop = asyncio.get_running_loop()
-        expected: tuple[type[Exception], ...] = (*faults(), UnavailableError)
+        expected_errors: tuple[type[Exception], ...] = (*faults(), UnavailableError)
 
-        def taken(raw: bytes, is_whole: bool) -> Handling:
-            return asyncio.run_coroutine_threadsafe(take(raw, is_whole), loop).result()
+        def handle_in_loop(raw: bytes, has_body: bool) -> Handling:
+            return asyncio.run_coroutine_threadsafe(take(raw, has_body), loop).result()
 
         try:
             while True:
-                reading = asyncio.ensure_future(asyncio.to_thread(self._read, taken))
+                reading = asyncio.ensure_future(asyncio.to_thread(self._read, handle_in_loop))
                 try:
                     await asyncio.shield(reading)
                 except asyncio.CancelledError:
@@ -82,9 +83,9 @@ class Mailbox:
                     with suppress(Exception):
                         await reading
                     raise
-                except expected as fault:
-                    self.trouble = f"the mailbox cannot be read ({type(fault).__name__})"
-                    log.warning("%s: %s", self.trouble, fault, extra={"action": "mailbox_failed"})
+                except expected_errors as error:
+                    self.trouble = f"the mailbox cannot be read ({type(error).__name__})"
+                    log.warning("%s: %s", self.trouble, error, extra={"action": "mailbox_failed"})
                 except Exception:
                     self.trouble = "the mailbox cannot be read: see the log"
                     log.exception("the mailbox cannot be read", extra={"action": "mailbox_failed"})
@@ -93,39 +94,40 @@ class Mailbox:
             self._hang_up()
 
     def _hang_up(self) -> None:
-        """The thread may wait for the server: it hears of the end by this."""
+        """Stop the worker thread, shutting down the socket in case it is waiting for the server."""
         self._ends.set()
         if self._open is not None:
             with suppress(OSError):
                 self._open.client.sock.shutdown(socket.SHUT_RDWR)
 
     def _read(self, taken: Callable[[bytes, bool], Handling]) -> None:
-        with opened(self._url) as box:
-            self._open, last = box, 0
-            idles = b"IDLE" in box.client.capability()[1][0].split()  # Only now it says all.
+        with opened(self._url) as mailbox:
+            self._open, last_uid = mailbox, 0
+            # Servers list all capabilities only after login.
+            supports_idle = b"IDLE" in mailbox.client.capability()[1][0].split()
             while not self._ends.is_set():
-                box.client.response("EXISTS")  # What was told until now.
-                for uid in _new(box, last, self._clock.now()):
-                    handling = taken(_fetched(box, uid, "HEADER"), False)
-                    if handling is Handling.READ:
-                        handling = taken(_fetched(box, uid, ""), True)
-                    if handling is Handling.DELETE:
-                        box.delete(str(uid))
-                    elif handling is Handling.SET_ASIDE:
-                        box.flag(str(uid), "\\Flagged", True)
+                mailbox.client.response("EXISTS")  # Discard earlier EXISTS responses.
+                for uid in _new(mailbox, last_uid, self._clock.now()):
+                    action = taken(_fetched(mailbox, uid, "HEADER"), False)
+                    if action is Handling.READ:
+                        action = taken(_fetched(mailbox, uid, ""), True)
+                    if action is Handling.DELETE:
+                        mailbox.delete(str(uid))
+                    elif action is Handling.SET_ASIDE:
+                        mailbox.flag(str(uid), "\\Flagged", True)
                         self.set_aside += 1
-                    last = uid
+                    last_uid = uid
                 self.trouble = ""
-                if box.client.response("EXISTS")[1] != [None]:
-                    continue  # Something came meanwhile: the server does not tell that again.
-                if idles:
-                    _wait(box)
+                if mailbox.client.response("EXISTS")[1] != [None]:
+                    continue  # An email arrived meanwhile, and the server will not announce it again.
+                if supports_idle:
+                    _wait(mailbox)
                 else:
                     self._ends.wait(WITHOUT_IDLE)
 
 
 def faults() -> tuple[type[Exception], ...]:
-    """What a connection to a mailbox may raise."""
+    """List the exception types that an IMAP connection can raise."""
     from imap_tools import ImapToolsError
 
     return ImapToolsError, IMAP4.error, OSError
@@ -133,40 +135,42 @@ def faults() -> tuple[type[Exception], ...]:
 
 @contextmanager
 def opened(url: str) -> Iterator[BaseMailBox]:
-    """The inbox at `imaps://user:password@host`."""
-    from imap_tools import MailBox, MailBoxUnencrypted  # Only who reads answers needs it.
+    """Log in to the inbox at `imaps://user:password@host`, and log out on exit."""
+    from imap_tools import MailBox, MailBoxUnencrypted  # Imported late: only needed if replies are read.
 
     parts = urlsplit(url)
-    kind, port = (MailBox, 993) if parts.scheme == "imaps" else (MailBoxUnencrypted, 143)
-    box = kind(parts.hostname or "", parts.port or port, timeout=PATIENCE)
+    mailbox_class, port = (MailBox, 993) if parts.scheme == "imaps" else (MailBoxUnencrypted, 143)
+    mailbox = mailbox_class(parts.hostname or "", parts.port or port, timeout=PATIENCE)
     try:
         user, password = unquote(parts.username or ""), unquote(parts.password or "")
-        (box.login if f"{user}{password}".isascii() else box.login_utf8)(user, password)
-        yield box
+        (mailbox.login if f"{user}{password}".isascii() else mailbox.login_utf8)(user, password)
+        yield mailbox
     finally:
         with suppress(*faults()):
-            box.logout()
+            mailbox.logout()
         with suppress(OSError):
-            box.client.shutdown()
+            mailbox.client.shutdown()
 
 
 def awaited(url: str, message: str, patience: float) -> bool:
-    """Whether an e-mail with this Message-ID arrives within so many seconds. It is deleted there."""
+    """Wait for an email with this Message-ID, delete it, and return whether it arrived in time."""
     from imap_tools import AND, H
 
-    ends = monotonic() + patience
-    with opened(url) as box:
-        while not (found := box.uids(AND(header=H("Message-ID", message)))):
-            if monotonic() > ends:
+    deadline = monotonic() + patience
+    with opened(url) as mailbox:
+        while not (uids := mailbox.uids(AND(header=H("Message-ID", message)))):
+            if monotonic() > deadline:
                 return False
             sleep(1)
-        box.delete(found)
+        mailbox.delete(uids)
     return True
 
 
 def _wait(box: BaseMailBox) -> None:
-    """Until the server tells that something came. `idle.wait` of the library would lose a line that comes in two
-    pieces."""
+    """Wait in IDLE until the server sends data.
+
+    The library's `idle.wait` would lose a line that arrives in two pieces.
+    """
     from imap_tools.idle import get_socket_poller
 
     box.idle.start()  # type: ignore[no-untyped-call]
@@ -190,14 +194,18 @@ def _has_buffered_input(client: IMAP4) -> bool:
 
 
 def _new(box: BaseMailBox, last: int, now: datetime) -> list[int]:
-    """The numbers of the e-mails that came after the one with the number `last`."""
+    """List the UIDs of the recent, unflagged emails after `last_uid`."""
     from imap_tools import AND, U
 
-    new = AND(date_gte=(now - RECENT).date(), uid=U(str(last + 1), "*"), flagged=False)
-    return sorted(uid for uid in map(int, box.uids(new)) if uid > last)  # The last one is always among them.
+    criteria = AND(date_gte=(now - RECENT).date(), uid=U(str(last + 1), "*"), flagged=False)
+    # A range that ends in `*` always matches the newest email.
+    return sorted(uid for uid in map(int, box.uids(criteria)) if uid > last)
 
 
 def _fetched(box: BaseMailBox, uid: int, section: str) -> bytes:
-    """As much of it as we read. Nothing is marked as read. Empty: another instance has dealt with it."""
-    _, answer = box.client.uid("FETCH", str(uid), f"(BODY.PEEK[{section}]<0.{MOST + 1}>)")
-    return next((bytes(each[1]) for each in answer if isinstance(each, tuple)), b"")
+    """Fetch a section up to the size limit, without marking the email as seen.
+
+    The result is empty if another instance has already deleted the email.
+    """
+    _, response = box.client.uid("FETCH", str(uid), f"(BODY.PEEK[{section}]<0.{MOST + 1}>)")
+    return next((bytes(part[1]) for part in response if isinstance(part, tuple)), b"")

@@ -1,5 +1,8 @@
-"""What the writer of an e-mail wrote, without what they quote. `quotequail` knows how mail programs begin a quote. For
-languages that it lacks, we go by the shape of the lines."""
+"""Removal of quoted text and signatures from email replies.
+
+`quotequail` recognises how email clients introduce a quotation. For languages that it lacks, heuristics on
+the shape of the lines are used.
+"""
 
 from __future__ import annotations
 
@@ -12,14 +15,13 @@ from typing import Final
 import quotequail
 
 LONGEST: Final = 2000
-"""Characters of a text that are read."""
+"""The number of characters of a reply to keep."""
 _LINES: Final = 1000
-"""Lines that are looked at."""
 _WRAPPED: Final = 60
-"""Characters of a line that goes on in the next one."""
+"""Lines of at least this many characters are assumed to continue on the next line."""
 _UNSEEN: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]")
 _RULE: Final = re.compile(r"\s*[-_]{5,}|-- ?$")
-"""Above a signature, or above what was answered."""
+"""Matches the line above a signature or above the original message."""
 _ADDRESS: Final = re.compile(r"\w@\w")
 _TIME: Final = re.compile(r"\d:\d\d")
 _DATED: Final = re.compile(r"\d[ ,./-].{0,12}\b\d{4}\b|\d{4}[-/年]\d")
@@ -32,34 +34,40 @@ _DEVICE: Final = re.compile(
     r"|verstuurd|verzonden|skickat|отправлено|أ\W?رسل|发自)"
     r".{0,25}(?:phone|ipad|android|galaxy|outlook|mobile|(?-i:Mail\b)).{0,80}"
 )
-"""The line that a phone adds. It need not be in the language of its owner's group."""
+"""Matches the line that a phone appends, which need not be in the group's language."""
 _SIGNED: Final = re.compile(r"\A\s*-----BEGIN PGP SIGNED MESSAGE-----\s+(?:Hash: .*\n)*")
 _BREAKS: Final = frozenset("address blockquote br dd div dt h1 h2 h3 h4 h5 h6 hr li p pre table tr".split())
 _HIDDEN: Final = frozenset(("head", "script", "style", "title"))
 
 
 def own_words(text: str, us: str) -> str:
-    """Without what is quoted, the lines that introduce it, and the signature. Each paragraph is one line. `us`: the
-    address from which our e-mails come."""
-    lines, own = [*_unquoted(_SIGNED.sub("", text))], list[str]()
+    """Return a reply's text without quotations, attribution lines and signature.
+
+    Each paragraph becomes one line. `own_address` is the address from which Convenor sends.
+    """
+    lines, kept = [*_unquoted(_SIGNED.sub("", text))], list[str]()
     for number, line in enumerate(lines):
-        below = [each for each in lines[number + 1 : number + 6] if each.strip()]
+        below = [following for following in lines[number + 1 : number + 6] if following.strip()]
         if line.lstrip().startswith(">"):
-            _drop_attribution(own)
-        elif (_RULE.match(line) and any(map(str.strip, own))) or _are_headers([line, *below[:2]]):
+            _drop_attribution(kept)
+        elif (_RULE.match(line) and any(map(str.strip, kept))) or _are_headers([line, *below[:2]]):
             break
-        elif us.casefold() in line.casefold() and not any(each.startswith(">") for each in below[:2]):
-            break  # It names us, and what we wrote follows without any sign.
+        elif us.casefold() in line.casefold() and not any(
+            following.startswith(">") for following in below[:2]
+        ):
+            break  # The line names Convenor's address, and the original follows without quote marks.
         elif not _DEVICE.fullmatch(line.strip()):
-            own.append(line)
-    return _unwrapped(own)[:LONGEST]
+            kept.append(line)
+    return _unwrapped(kept)[:LONGEST]
 
 
 def _unquoted(text: str) -> Iterator[str]:
-    """The lines above, between and below the quotes that the library finds. A lone `>` stands for a quote whose
-    introduction it does not know."""
+    """Yield the lines outside the quotations that `quotequail` finds.
+
+    A lone `>` replaces each quotation whose attribution line the library did not recognise.
+    """
     lines = [line[:LONGEST] for line in _UNSEEN.sub("", text).replace("\xa0", " ").splitlines()[:_LINES]]
-    # The library would take "On one condition" for the first half of a "wrote:" line right below it.
+    # quotequail would treat "On one condition" as the first half of a "wrote:" line directly below it.
     rest = "\n".join(
         f"\n{line}" if line.endswith(":") and quotequail.unwrap(line) else line for line in lines
     )
@@ -71,19 +79,21 @@ def _unquoted(text: str) -> Iterator[str]:
 
 
 def _drop_attribution(own: list[str]) -> None:
-    """ "On Monday, Convenor wrote:" is not theirs, also where it was broken into two or three lines. "But not this:"
-    is."""
+    """Remove a trailing attribution such as "On Monday, Convenor wrote:", which may span three lines.
+
+    Other lines that end in a colon, such as "But not this:", are kept.
+    """
     while own and not own[-1].strip():
         own.pop()
     if own and own[-1].rstrip().endswith((":", "：")):
         paragraph = [own[-1], *takewhile(_goes_on, reversed(own[-3:-1]))]
-        ends = [" ".join(paragraph[:length]) for length in range(1, len(paragraph) + 1)]
-        # The fewest lines that say who wrote, and when.
+        candidates = [" ".join(paragraph[:length]) for length in range(1, len(paragraph) + 1)]
+        # Remove the fewest lines that say who wrote and when.
         lengths = (
             length
-            for signs in ((_ADDRESS, _DATED), (_WROTE, _DATED), (_ADDRESS,), (_WROTE,), (_DATED, _TIME))
-            for length, end in enumerate(ends, 1)
-            if all(sign.search(end) for sign in signs)
+            for patterns in ((_ADDRESS, _DATED), (_WROTE, _DATED), (_ADDRESS,), (_WROTE,), (_DATED, _TIME))
+            for length, candidate in enumerate(candidates, 1)
+            if all(pattern.search(candidate) for pattern in patterns)
         )
         del own[len(own) - next(lengths, 0) :]
     own.append("")
@@ -94,22 +104,22 @@ def _goes_on(line: str) -> bool:
 
 
 def _are_headers(lines: Sequence[str]) -> bool:
-    """Whether these three are "From", "Sent" and "To" in some language: the sender's address, or a time below it."""
+    """Return whether three lines look like quoted "From", "Sent" and "To" headers in any language."""
     if len(lines) < 3 or not all(map(_HEADER.match, lines)):
         return False
     return "@" in lines[0] or _TIME.search(lines[1]) is not None
 
 
 def _unwrapped(lines: Sequence[str]) -> str:
-    whole: list[str] = []
-    goes_on = False
+    paragraphs: list[str] = []
+    is_continued = False
     for line in lines:
-        if goes_on and line.strip():
-            whole[-1] += f" {line.strip()}"
+        if is_continued and line.strip():
+            paragraphs[-1] += f" {line.strip()}"
         else:
-            whole.append(line.strip())
-        goes_on = bool(line.strip()) and (len(line) >= _WRAPPED or line.endswith(" "))
-    return "\n".join(filter(None, whole))
+            paragraphs.append(line.strip())
+        is_continued = bool(line.strip()) and (len(line) >= _WRAPPED or line.endswith(" "))
+    return "\n".join(filter(None, paragraphs))
 
 
 class _Page(HTMLParser):
@@ -137,7 +147,7 @@ class _Page(HTMLParser):
 
 
 def html_as_text(html: str) -> str:
-    """An e-mail that is a page, as a mail program would write it in plain text."""
-    page = _Page()
-    page.feed(html)
-    return "\n".join(line.strip() for line in page.lines)
+    """Convert an HTML email to plain text, with `>` before quoted lines."""
+    extractor = _Page()
+    extractor.feed(html)
+    return "\n".join(line.strip() for line in extractor.lines)

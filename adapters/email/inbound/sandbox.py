@@ -1,5 +1,8 @@
-"""Reads e-mails in a process of its own, which has little time and memory for each. So a hostile e-mail holds up no
-vote, whatever it makes a parser do. Each request is a length and so many bytes, and each answer a line of JSON."""
+"""Parsing of emails in a subprocess with limited processor time and memory.
+
+A hostile email therefore cannot delay other work. Each request is a 4-byte length followed by the email,
+and each response is one line of JSON.
+"""
 
 from __future__ import annotations
 
@@ -14,20 +17,23 @@ from typing import Any, Final
 from adapters.email.inbound.parser import IncomingEmail
 
 SECONDS: Final = 1.0
-"""Of the processor, for one e-mail. A long and honest one takes a tenth."""
+"""Processor time for one email. A long legitimate email takes a tenth of this."""
 PATIENCE: Final = 60.0
-"""Seconds on the clock. If the process is silent so long, the machine is at fault, and not the e-mail."""
+"""Wall-clock time for one email. Exceeding it points to a problem with the machine, not with the email."""
 _LINE: Final = 1024 * 1024
-"""Bytes of an answer at most."""
 
 
 class Unreadable(Exception):
-    """An e-mail is broken, or takes too much time or memory."""
+    """An email is malformed, or takes too much time or memory to parse."""
 
 
 class MailReader:
-    """Starts its process with the first e-mail, and again after one that ended it. `us`: the address from which our
-    e-mails come."""
+    """A client of the parser subprocess, which it starts on first use and again after a crash.
+
+    Args:
+        own_address: The address from which Convenor sends.
+        cpu_seconds: The processor time limit for one email.
+    """
 
     def __init__(self, us: str, seconds: float = SECONDS) -> None:
         self.us = us
@@ -35,12 +41,17 @@ class MailReader:
         self._process: Process | None = None
 
     async def read(self, raw: bytes) -> IncomingEmail:
-        """One at a time. Raises Unreadable, and OSError where the process does not work."""
+        """Parse an email in the subprocess. Calls must not overlap.
+
+        Raises:
+            UnreadableEmailError: The email is malformed or exceeds a limit.
+            OSError: The subprocess does not start or does not respond.
+        """
         try:
             async with asyncio.timeout(PATIENCE):
                 line = await self._ask(raw)
         except BaseException:
-            await self.aclose()  # Its answer would be taken for that to the next e-mail.
+            await self.aclose()  # A late response would be mistaken for that of the next email.
             raise
         if not line:
             await self.aclose()
@@ -51,21 +62,22 @@ class MailReader:
     async def _ask(self, raw: bytes) -> bytes:
         is_new = self._process is None or self._process.returncode is not None
         if self._process is None or is_new:
-            # It is told none of our secrets.
-            given = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
+            # Pass a minimal environment, so that the subprocess gets no secrets.
+            environment = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
             self._process = await asyncio.create_subprocess_exec(
-                *self._words, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=given, limit=_LINE
+                *self._words, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=environment, limit=_LINE
             )
-        asks, answers = self._process.stdin, self._process.stdout
-        assert asks is not None
-        assert answers is not None
-        if is_new and not await answers.readline():
+        stdin, stdout = self._process.stdin, self._process.stdout
+        assert stdin is not None
+        assert stdout is not None
+        if is_new and not await stdout.readline():
             raise OSError("the process that reads e-mails does not start")
-        asks.write(len(raw).to_bytes(4) + raw)
-        await asks.drain()
-        return await answers.readline()
+        stdin.write(len(raw).to_bytes(4) + raw)
+        await stdin.drain()
+        return await stdout.readline()
 
     async def aclose(self) -> None:
+        """Kill the subprocess, if there is one, and wait for it to exit."""
         process, self._process = self._process, None
         if process is not None:
             with suppress(ProcessLookupError):

@@ -1,4 +1,4 @@
-"""Where a request comes from, also where a proxy passes it on."""
+"""Resolution of a request's client address, including behind a reverse proxy."""
 
 from __future__ import annotations
 
@@ -17,49 +17,56 @@ log = logging.getLogger(__name__)
 
 FORWARDED: Final = "X-Forwarded-For"
 _BY_PROXIES: Final = (FORWARDED, "Forwarded", "X-Real-IP")
-"""Headers that proxies add."""
 SETTING: Final = "CONVENOR_TRUSTED_PROXY"
 UNNAMED: Final = "proxy"
-"""Where `/healthz` tells `convenor check` of a proxy that nobody named."""
+"""The key under which `/healthz` reports an unconfigured proxy to `convenor check`."""
 
 
 @frozen
 class Origin:
-    """`address` is the IP address of the one who asks. Empty: a proxy that nobody named hides it."""
+    """The origin of a request."""
 
     address: str
+    """The client's IP address. Empty if a proxy hides it."""
     crowd: str
-    """Those who share an address, as far as we can tell: they wait for each other, and nobody else for them. Slack has
-    neighbours in its network, so only IPv6 counts by networks."""
+    """The key by which clients share a request queue, so that they delay only each other.
+
+    It is the address for IPv4, because Slack shares its network with others, and the /48 network for IPv6.
+    """
 
 
 @dataclass(slots=True)
 class Origins:
-    """`proxy` is its address or its network, if one stands before us. We believe nobody else."""
+    """A resolver of client addresses, which believes forwarding headers only from the trusted proxy."""
 
     proxy: IPv4Network | IPv6Network | None = None
+    """The address or network of the configured reverse proxy, if any."""
     unnamed: str = ""
-    """The address of a proxy that stands before us, though the settings do not say so."""
+    """The address of a proxy that has been detected but is not configured."""
 
     def of(self, remote: str, headers: CIMultiDictProxy[str]) -> Origin:
-        """`remote`: who is connected with us."""
+        """Return a request's client address, given the connected peer's address and the headers."""
         peer = _address(remote)
         if peer is None:
             return Origin("", "")
-        # What stands last was added by the proxy that is connected with us. Anybody can write the rest.
-        behind = _address(headers.getall(FORWARDED, [""])[-1].rpartition(",")[2])
+        # Only the last entry was added by the connected proxy. The others can be forged.
+        forwarded = _address(headers.getall(FORWARDED, [""])[-1].rpartition(",")[2])
         if self.proxy is not None and peer in self.proxy:
-            # Without the header somebody on that machine asks. Some proxies write "unknown" into it.
-            return _origin(behind or peer) if behind or not _passed_on(headers) else Origin("", _crowd(peer))
-        # A stranger can write these headers, too, but does not sit in our own network.
+            # A request without proxy headers comes from the proxy's own machine. Some proxies send "unknown".
+            return (
+                _origin(forwarded or peer)
+                if forwarded or not _passed_on(headers)
+                else Origin("", _crowd(peer))
+            )
+        # Anyone can send these headers, so only a peer on a private network counts as a proxy.
         if not peer.is_global and _passed_on(headers):
             self._note(str(peer))
         if str(peer) != self.unnamed:
             return _origin(peer)
-        return Origin("", _crowd(behind or peer))
+        return Origin("", _crowd(forwarded or peer))
 
     def is_direct(self, request: web.BaseRequest) -> bool:
-        """Whether a program of the operator's asks, and no proxy passed it on."""
+        """Return whether a request comes from a private address without passing through a proxy."""
         peer = _address(request.remote or "")
         return peer is not None and not peer.is_global and not _passed_on(request.headers)
 
@@ -76,11 +83,11 @@ class Origins:
 
 
 def network(address: str) -> str:
-    """Those who share a connection count as one."""
+    """Return the address's /24 (IPv4) or /48 (IPv6) network, or "" if the address is unknown."""
     if not address:
         return ""
-    size = 24 if ip_address(address).version == 4 else 48
-    return str(ip_network(f"{address}/{size}", strict=False))
+    prefix_length = 24 if ip_address(address).version == 4 else 48
+    return str(ip_network(f"{address}/{prefix_length}", strict=False))
 
 
 def _passed_on(headers: CIMultiDictProxy[str]) -> bool:
@@ -96,14 +103,14 @@ def _crowd(address: IPv4Address | IPv6Address) -> str:
 
 
 def _address(written: str) -> IPv4Address | IPv6Address | None:
-    """As proxies write it: some add a port, and brackets. None for anything else."""
+    """Parse an IP address, to which a proxy may have added a port or brackets. Return None if invalid."""
     written = written.strip().strip('"')
     if written.startswith("["):
         written = written[1:].partition("]")[0]
     elif written.count(":") == 1:
         written = written.partition(":")[0]
     try:
-        found = ip_address(written.partition("%")[0])
+        address = ip_address(written.partition("%")[0])
     except ValueError:
         return None
-    return (found.ipv4_mapped if isinstance(found, IPv6Address) else None) or found
+    return (address.ipv4_mapped if isinstance(address, IPv6Address) else None) or address

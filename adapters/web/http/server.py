@@ -1,4 +1,4 @@
-"""The one HTTP server of the program: whether it lives, whether it is ready, and what platforms answer."""
+"""The application's HTTP server, which serves the health checks and the platforms' routes."""
 
 from __future__ import annotations
 
@@ -28,7 +28,6 @@ from bot.engine.user_queue import PerUserQueue
 
 log = logging.getLogger(__name__)
 _faults = logging.getLogger(f"{__name__}.faults")
-"""What aiohttp says."""
 
 HEADERS: Final = {
     "Content-Security-Policy": "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self';"
@@ -38,42 +37,44 @@ HEADERS: Final = {
     "Referrer-Policy": "no-referrer",
     "Permissions-Policy": "interest-cohort=()",
 }
-"""On every answer that does not say otherwise."""
+"""The default headers of every response, which a handler can override."""
 HSTS: Final = {"Strict-Transport-Security": "max-age=31536000"}
 """On every response behind HTTPS (RFC 6797). Subdomains are left out, because they may belong to other services."""
 _RETRY_SOON: Final = {"Retry-After": "5"}
 MOST = 1024 * 1024
-"""Bytes of a request. aiohttp refuses more with 413, too, where nobody said before how long it is."""
+"""aiohttp applies the same limit, with status 413, to a body of undeclared length."""
 LARGE = 64 * 1024
-"""From so many bytes on, a network sends one request at a time, and an answer is compressed in another thread."""
-AT_ONCE, QUEUE = 8, 128
-"""Connections that are taken before we do something else, and how many may wait for that."""
+"""Above this size, a client's uploads are read one at a time, and responses are compressed in a thread."""
+AT_ONCE = 8
+"""The number of connections to accept in one iteration of the event loop."""
+QUEUE = 128
 _SHORT = 1000
-"""Bytes that are not worth being compressed."""
+"""Smaller responses are not worth compressing."""
 _SLOW = 5.0
-"""Seconds after which something that was asked whether it is ready counts as not."""
+"""A readiness check that takes longer counts as failed."""
 
 Ready = Callable[[], Awaitable[str]]
-"""What is wrong now; empty where nothing is."""
+"""A function that returns a description of the current problem, or "" if there is none."""
 
 
 @dataclass(slots=True)
 class Server:
-    """`ready` is asked by name when somebody wants to know whether we are."""
+    """An HTTP server with per-client request queues, `/healthz` and `/readyz`."""
 
     host: str
     port: int
     proxy: str | None = None
-    """Its address or its network, if one stands before us: it says who asks."""
+    """The address or network of the reverse proxy whose forwarding headers are trusted."""
     is_https: bool = False
-    """Whether the public address is an HTTPS one."""
+    """Whether the public URL uses HTTPS."""
     is_starting: bool = False
     """Whether routes are still being added. Until then, an unknown path gets 503 instead of 404."""
     ready: dict[str, Ready] = field(default_factory=dict)
+    """The checks that `/readyz` runs, by name."""
     patience: float = PATIENCE
-    """Seconds for a request to come."""
+    """The time in which a request must arrive."""
     most: int = 0
-    """Connections. 0: as many as the system allows."""
+    """The connection limit, or 0 to derive it from the system's open file limit."""
     _served: dict[tuple[str, str], HttpHandler] = field(default_factory=dict)
     _runner: web.ServerRunner | None = None
     _listening: asyncio.Server | None = None
@@ -86,8 +87,13 @@ class Server:
         self._origins = Origins(ip_network(self.proxy, strict=False) if self.proxy else None)
 
     def serve(self, method: str, path: str, answer: HttpHandler) -> None:
-        """From now on `answer` is asked at this path; `/in/*` means all below it that nobody else answers. Raises
-        SettingsError where the server could not start."""
+        """Register a handler for a method and path.
+
+        A path such as `/in/*` matches everything below it that has no more specific route.
+
+        Raises:
+            SettingsError: The server could not bind its port.
+        """
         if not self._free:
             raise SettingsError(
                 f"Port {self.port} of {self.host} cannot be used, perhaps because another program has it."
@@ -96,9 +102,12 @@ class Server:
         self._served[method, path] = answer
 
     async def start(self) -> bool:
-        """Whether it could; without it only what needs it is missing."""
+        """Start listening, and return whether the port could be bound.
+
+        A failure is logged and not raised, because features that need no HTTP server still work.
+        """
         _faults.addFilter(_is_ours)
-        # We need none of aiohttp's routes. Who sends a body that we do not read has a second to hear why.
+        # The low-level server suffices. A client whose body is rejected gets one second to read the response.
         server = web.Server(
             self._answer, access_log=None, auto_decompress=False, lingering_time=1, logger=_faults
         )
@@ -111,11 +120,11 @@ class Server:
                 self.port,
                 backlog=AT_ONCE,
             )
-            for each in self._listening.sockets:
-                with each.dup() as listening:
-                    listening.listen(QUEUE)
-        except OSError as taken:
-            log.warning("no HTTP server: %s", taken.strerror, extra={"action": "no_http"})
+            for bound in self._listening.sockets:
+                with bound.dup() as duplicate:
+                    duplicate.listen(QUEUE)
+        except OSError as error:
+            log.warning("no HTTP server: %s", error.strerror, extra={"action": "no_http"})
             self._free = False
         return self._free
 
@@ -124,25 +133,26 @@ class Server:
         self.is_starting = False
 
     async def stop(self) -> None:
+        """Stop listening, and close all connections."""
         if self._listening is not None:
             self._listening.close()
         if self._runner is not None:
             await self._runner.cleanup()
 
     async def _answer(self, request: web.BaseRequest) -> web.StreamResponse:
-        """Those who share a connection are answered one after the other, so that nobody else waits for them."""
-        origin = self._origins.of(request.remote or "", request.headers)
-        guarded = connection(request.transport)
-        if guarded is None:
-            raise ConnectionResetError  # Nobody hears the answer.
-        guarded.comes_from(origin.crowd, asyncio.current_task())
-        body, refused = b"", _refused(request)
-        if refused is None:
-            body = await self._body(request, guarded, origin.crowd)
-            guarded.arrived()
-        async with self._turns.of(origin.crowd) as turn:
-            guarded.begins()
-            response = refused or await self._answer_whole(request, body, origin.address, turn.ends)
+        """Read a request and dispatch it through its client's queue, so that other clients are not delayed."""
+        client = self._origins.of(request.remote or "", request.headers)
+        limited = connection(request.transport)
+        if limited is None:
+            raise ConnectionResetError  # The client has disconnected.
+        limited.comes_from(client.crowd, asyncio.current_task())
+        body, rejection = b"", _refused(request)
+        if rejection is None:
+            body = await self._body(request, limited, client.crowd)
+            limited.arrived()
+        async with self._turns.of(client.crowd) as slot:
+            limited.begins()
+            response = rejection or await self._answer_whole(request, body, client.address, slot.ends)
         if self.is_https:
             response.headers.update(HSTS)
         return response
@@ -153,7 +163,7 @@ class Server:
         if request.content_length is not None and request.content_length <= LARGE:
             guarded.read_body(chunked=False)
             return await request.read()
-        async with self._large.of(crowd):  # Many at once would take much memory.
+        async with self._large.of(crowd):  # Concurrent large uploads would use too much memory.
             guarded.read_body(chunked=request.content_length is None)
             return await request.read()
 
@@ -164,78 +174,81 @@ class Server:
         if path in ("/healthz", "/readyz"):
             return await self._health(path, request.method, is_direct=self._origins.is_direct(request))
         method = "GET" if request.method == "HEAD" else request.method
-        answer = self._served.get((method, path))
-        if answer is None and self.is_starting:
+        handler = self._served.get((method, path))
+        if handler is None and self.is_starting:
             text = "Convenor is starting. Try again in a few seconds."
             return web.Response(status=503, text=text, headers={**HEADERS, **_RETRY_SOON})
-        if answer is None:
-            exactly = any(path == each for _, each in self._served)
-            answer = None if exactly else self._at(method, path)
-            if answer is None:
-                known = exactly or any(self._at(other, path) for other, _ in self._served)
-                return web.Response(status=405 if known else 404, headers=HEADERS)
-        # We read no header that is not ASCII, and so no such cookie.
+        if handler is None:
+            has_exact_route = any(path == route_path for _, route_path in self._served)
+            handler = None if has_exact_route else self._at(method, path)
+            if handler is None:
+                is_known_path = has_exact_route or any(self._at(other, path) for other, _ in self._served)
+                return web.Response(status=405 if is_known_path else 404, headers=HEADERS)
+        # Headers with non-ASCII values are dropped, including such cookies.
         headers = {name.lower(): value for name, value in request.headers.items() if value.isascii()}
-        arrived = HttpRequest(method, path, dict(request.query), headers, body, address, next_begins)
-        sent = await answer(arrived)
+        http_request = HttpRequest(method, path, dict(request.query), headers, body, address, next_begins)
+        http_response = await handler(http_request)
         response = web.Response(
-            status=sent.status,
-            body=sent.parts or sent.body,
-            headers={**HEADERS, "Content-Type": sent.kind, **(sent.headers or {})},
+            status=http_response.status,
+            body=http_response.parts or http_response.body,
+            headers={**HEADERS, "Content-Type": http_response.kind, **(http_response.headers or {})},
             zlib_executor_size=LARGE,
         )
-        if len(sent.body) > _SHORT and sent.kind.startswith("text/"):  # Platforms are near, and in a hurry.
+        # Responses to the platforms are not compressed, because their latency matters more.
+        if len(http_response.body) > _SHORT and http_response.kind.startswith("text/"):
             response.enable_compression()
         return response
 
     def _at(self, method: str, path: str) -> HttpHandler | None:
-        """What answers there: the path itself, or the longest above it."""
-        answer = self._served.get((method, path))
-        while answer is None and path:
+        """Return the handler for the exact path, or else for the longest matching wildcard."""
+        handler = self._served.get((method, path))
+        while handler is None and path:
             path = path.rpartition("/")[0]
-            answer = self._served.get((method, f"{path}/*"))
-        return answer
+            handler = self._served.get((method, f"{path}/*"))
+        return handler
 
     async def _health(self, path: str, method: str, *, is_direct: bool) -> web.Response:
         if method not in ("GET", "HEAD"):
             return web.Response(status=405, headers=HEADERS)
-        wrong: Mapping[str, str] = {}
+        problems: Mapping[str, str] = {}
         if path == "/readyz":
             checks = dict(self.ready)  # Platforms may be added meanwhile.
-            answers = await asyncio.gather(*map(_trouble, checks.values()))
-            wrong = {name: answer for name, answer in zip(checks, answers, strict=True) if answer}
+            results = await asyncio.gather(*map(_trouble, checks.values()))
+            problems = {name: result for name, result in zip(checks, results, strict=True) if result}
             if self.is_starting:
-                wrong = {**wrong, "server": "Convenor is starting."}
-        told: dict[str, object] = {"ok": not wrong, **({"wrong": wrong} if wrong else {})}
+                problems = {**problems, "server": "Convenor is starting."}
+        report: dict[str, object] = {"ok": not problems, **({"wrong": problems} if problems else {})}
         if is_direct and self._origins.unnamed:
-            told[UNNAMED] = self._origins.unnamed  # For `convenor check`.
-        body = json.dumps(told)
-        status = 503 if wrong else 200
+            report[UNNAMED] = self._origins.unnamed  # For `convenor check`.
+        body = json.dumps(report)
+        status = 503 if problems else 200
         return web.Response(status=status, text=body, headers=HEADERS, content_type="application/json")
 
 
 def for_operators(answer: HttpHandler, token: str) -> HttpHandler:
-    """Answers programs on this machine, and those that know the token."""
+    """Wrap a handler so that it responds with 403 unless the client is on loopback or sends the token."""
 
-    async def guarded(arrived: HttpRequest) -> HttpResponse:
-        given = arrived.headers.get("authorization", "")
-        known = bool(token) and compare_digest(given, f"Bearer {token}")
-        if known or (arrived.address and ip_address(arrived.address).is_loopback):
-            return await answer(arrived)
+    async def wrapper(http_request: HttpRequest) -> HttpResponse:
+        authorization = http_request.headers.get("authorization", "")
+        has_token = bool(token) and compare_digest(authorization, f"Bearer {token}")
+        if has_token or (http_request.address and ip_address(http_request.address).is_loopback):
+            return await answer(http_request)
         return HttpResponse(403, b"This is for the machine of Convenor, or with CONVENOR_METRICS_TOKEN.")
 
-    return guarded
+    return wrapper
 
 
 def redirect(path: str, status: int = 303, headers: Mapping[str, str] | None = None) -> HttpResponse:
-    """To another page of ours: no address ever comes from outside."""
+    """Build a redirect to a path on this site. External URLs are not allowed."""
     assert re.fullmatch(r"/(?![/\\])[!-~]*", path), path
     return HttpResponse(status, headers={"Location": path, **(headers or {})})
 
 
 def _refused(request: web.BaseRequest) -> web.Response | None:
-    """The answer to a request whose body we do not read: it is packed, and could become a thousand times as long, or it
-    is too long."""
+    """Return an error response if the body is too long or compressed, and otherwise None.
+
+    A compressed body could expand to a thousand times its size.
+    """
     if request.headers.get("Content-Encoding", "identity").strip().lower() not in ("", "identity"):
         status = 415
     elif (request.content_length or 0) > MOST:
@@ -248,7 +261,7 @@ def _refused(request: web.BaseRequest) -> web.Response | None:
 
 
 def _is_ours(record: logging.LogRecord) -> bool:
-    """Whether the fault is not just that somebody sent what is no HTTP: they could fill the log, also with secrets."""
+    """Filter out errors about malformed HTTP, with which a client could flood the log or put secrets in it."""
     return not (record.exc_info and isinstance(record.exc_info[1], HttpProcessingError))
 
 

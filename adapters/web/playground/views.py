@@ -1,15 +1,16 @@
-"""What the playground looks like: people to be, a clock, a tour, and a channel with its messages."""
+"""The playground's HTML: the personas, the clock, the tour and the channel's messages."""
 
 from __future__ import annotations
-
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable
+from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from html import escape
-
 from markupsafe import Markup
-
-from adapters.common.html.renderer import Html, Renderer, hidden_inputs
+from adapters.common.html.renderer import Html
+from adapters.common.html.renderer import Renderer
+from adapters.common.html.renderer import hidden_inputs
 from adapters.console.gateway import Message
 from adapters.console.users import MAIN
 from adapters.web.routes import guides
@@ -18,10 +19,18 @@ from adapters.web.views.forms import render_form
 from bot.blocks import Button
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
-from bot.i18n import LazyText, Plural, ShortDateTime, Text
-from bot.models.interactions import Form, Reply, Response, UserLocale
-from bot.models.members import Membership, Role
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.i18n import LazyText
+from bot.i18n import Plural
+from bot.i18n import ShortDateTime
+from bot.i18n import Text
+from bot.models.interactions import Form
+from bot.models.interactions import Reply
+from bot.models.interactions import Response
+from bot.models.interactions import UserLocale
+from bot.models.members import Membership
+from bot.models.members import Role
+from bot.rendering.formatter import PlainMarkup
+from bot.rendering.formatter import format_text
 from bot.rendering.role_labels import format_role
 
 _PAGE = Markup("""<!doctype html>
@@ -89,7 +98,7 @@ _TEXTS = {
     "type": Text("Type / and a command"),
     "send": Text("Send"),
 }
-"""What is the same for everybody, by its place in the page."""
+"""The page's fixed texts, by placeholder."""
 _PERSON = Markup("""<label class="pick"><input type="radio" name="who" value="{name}"{checked}>
 <span>{name}<small>{seat}<b>{waits}</b></small></span></label>
 """)
@@ -117,11 +126,12 @@ _ONLY_YOU = Text("Only you see this")
 
 @frozen
 class Person:
-    """Somebody to be. `waiting`: things."""
+    """A person whom the visitor can act as."""
 
     name: str
     seat: Membership | None
     waiting: int
+    """The number of items in their inbox."""
 
 
 def page(
@@ -136,56 +146,75 @@ def page(
     *,
     is_outside: bool,
 ) -> bytes:
-    """As `who` sees it. `steps` are those of the tour, and whether they are done. What is `earlier` than the visit is
-    folded. The clock shows the time of `reader`."""
+    """Render the whole playground page as one persona sees it.
+
+    Args:
+        persona_name: The selected persona.
+        locale: The page's locale. The clock shows its `now`.
+        personas: All personas to choose from.
+        steps: The text of each tour step, and whether it is done.
+        earlier: The messages from before the visit, which are collapsed.
+        messages: The messages since the visit began.
+        news: The texts for the status line.
+        signatures: The commands. Those with a short name are suggested.
+        is_outsider: Whether the persona sees the public page instead of the channel.
+    """
     assert reader.now is not None
 
-    def say(words: LazyText) -> str:
-        return format_text(words, reader, PlainMarkup())
+    def format_plain(lazy_text: LazyText) -> str:
+        return format_text(lazy_text, reader, PlainMarkup())
 
-    tour = [(_STEP.format(done=_DONE if done else "", text=say(text)), done) for text, done in steps]
-    short = (spec.command for spec in specs if spec.command.get_slash_name())
-    html = Renderer(reader=reader)
-    folded = _EARLIER.format(title=say(Text("Earlier messages")), messages=_NOTHING.join(earlier))
+    tour = [
+        (_STEP.format(done=_DONE if is_done else "", text=format_plain(text)), is_done)
+        for text, is_done in steps
+    ]
+    shortcuts = (signature.command for signature in specs if signature.command.get_slash_name())
+    renderer = Renderer(reader=reader)
+    collapsed = _EARLIER.format(title=format_plain(Text("Earlier messages")), messages=_NOTHING.join(earlier))
     return _PAGE.format(
-        **{name: say(words) for name, words in _TEXTS.items()},
+        **{name: format_plain(lazy_text) for name, lazy_text in _TEXTS.items()},
         language=reader.language,
-        title=say(Text("{who} in the Convenor playground", who=who)),
+        title=format_plain(Text("{who} in the Convenor playground", who=who)),
         style=layout.STYLE,
         hidden=hidden_inputs(who=who),
-        now=Html(html.say(Text("{at}", at=ShortDateTime(reader.now)))),
-        where=say(Text("The public page")) if is_outside else MAIN,
-        news=" ".join(map(say, news)),
-        people=_NOTHING.join(_person(person, person.name == who, say) for person in people),
+        now=Html(renderer.say(Text("{at}", at=ShortDateTime(reader.now)))),
+        where=format_plain(Text("The public page")) if is_outside else MAIN,
+        news=" ".join(map(format_plain, news)),
+        people=_NOTHING.join(_person(persona, persona.name == who, format_plain) for persona in people),
         steps=_NOTHING.join(step for step, _ in tour),
-        end=_end(say) if all(done for _, done in tour) else "",
-        earlier=folded if earlier else "",
+        end=_end(format_plain) if all(is_done for _, is_done in tour) else "",
+        earlier=collapsed if earlier else "",
         messages=_NOTHING.join(messages),
         commands=_NOTHING.join(
-            _COMMAND.format(name=each.get_slash_name(), about=say(each.description)) for each in short
+            _COMMAND.format(name=command.get_slash_name(), about=format_plain(command.description))
+            for command in shortcuts
         ),
     ).encode()
 
 
 def _end(say: Callable[[LazyText], str]) -> Markup:
-    more = (_GUIDE.format(root=guides.ROOT, file=file, title=say(title)) for file, title in _GUIDES.items())
+    guide_links = (
+        _GUIDE.format(root=guides.ROOT, file=file, title=say(title)) for file, title in _GUIDES.items()
+    )
     return _END.format(
         said=say(Text("That was all.")),
         own=say(Text("For your own group, a colleague sets up a server.")),
         recipe=guides.RECIPE,
         mine=say(Text("Set up a server")),
-        guides=_NOTHING.join(more),
+        guides=_NOTHING.join(guide_links),
     )
 
 
 def _person(person: Person, chosen: bool, say: Callable[[LazyText], str]) -> Markup:
-    seat, number = person.seat, person.waiting
-    role = "" if seat is None or seat.role is Role.MEMBER else say(format_role(seat.role))
+    membership, count = person.seat, person.waiting
+    role = "" if membership is None or membership.role is Role.MEMBER else say(format_role(membership.role))
     return _PERSON.format(
         name=person.name,
         checked=_CHECKED if chosen else "",
-        seat=", ".join(filter(None, (seat.stakeholder if seat else say(Text("not a member")), role))),
-        waits=say(Plural("{n} thing waits", "{n} things wait", n=number)) if number else "",
+        seat=", ".join(
+            filter(None, (membership.stakeholder if membership else say(Text("not a member")), role))
+        ),
+        waits=say(Plural("{n} thing waits", "{n} things wait", n=count)) if count else "",
     )
 
 
@@ -199,36 +228,40 @@ def message(
     *,
     is_new: bool,
 ) -> Markup:
-    """A message of Convenor in the channel, or to this person alone. `chosen`: the token of the button with which they
-    voted. `is_new`: it came when the clock was moved."""
-    view = message.view
+    """Render one of the bot's channel posts or private messages.
+
+    The button whose payload is `voted_payload` is highlighted. `is_new` marks a message that arrived when
+    the clock was last advanced.
+    """
+    content = message.view
     renderer = Renderer(
-        reader=replace(view.reader, now=now),
+        reader=replace(content.reader, now=now),
         hidden=hidden_inputs(who=who, card=str(message.ref)),
         opens=opens,
     )
-    at, only_you = Html(renderer.say(Text("{at}", at=ShortDateTime(posted)))), Html(renderer.say(_ONLY_YOU))
-    private, body = message.channel.is_private, str(renderer.cards(view.blocks))
+    timestamp = Html(renderer.say(Text("{at}", at=ShortDateTime(posted))))
+    only_you = Html(renderer.say(_ONLY_YOU))
+    is_private, body = message.channel.is_private, str(renderer.cards(content.blocks))
     if chosen:
         button = f'name="press" value="{escape(chosen)}"'
         body = body.replace(button, f'{button} aria-pressed="true"')
     return _MESSAGE.format(
-        id=f"m-{view.nonce}",
-        kind=("private" if private else "bot") + (" new" if is_new else ""),
-        note=Markup("{}. {}").format(at, only_you) if private else at,
+        id=f"m-{content.nonce}",
+        kind=("private" if is_private else "bot") + (" new" if is_new else ""),
+        note=Markup("{}. {}").format(timestamp, only_you) if is_private else timestamp,
         body=Html(body),
     )
 
 
 def answer(answer: Response, who: str, opens: Callable[[Button], bool]) -> Markup:
-    """What only the person sees who did something."""
+    """Render a reply or form that only the acting persona sees."""
     renderer = Renderer(reader=answer.reader, hidden=hidden_inputs(who=who), opens=opens)
     body = render_form(answer, renderer, 2) if isinstance(answer, Form) else renderer.cards(answer.blocks)
     return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.say(_ONLY_YOU)), body=body)
 
 
 def public(page: Reply, who: str, opens: Callable[[Button], bool]) -> Markup:
-    """A page of the group, as somebody from outside reads it."""
+    """Render a group's public page as the outsider sees it."""
     renderer = Renderer(reader=page.reader, hidden=hidden_inputs(who=who), opens=opens)
     note = Text("On a real server, you would confirm your comment by a link in an e-mail.")
     return _PUBLIC.format(note=Html(renderer.say(note)), body=renderer.cards(page.blocks))

@@ -1,5 +1,8 @@
-"""`/start`: somebody starts a group in the browser. They fill in one form, see who will be invited, and press again.
-Nothing is kept before that: the pages carry what was typed."""
+"""`/start`, where a visitor creates a group in the browser.
+
+The visitor fills in one form, previews the invitations, and confirms. Nothing is stored before that,
+because each page carries the entered values.
+"""
 
 from __future__ import annotations
 
@@ -51,6 +54,8 @@ _START: Final = Markup('<button class="go" formaction="/do" name="f-send" value=
 
 
 class Starting(Generic[T]):
+    """The handlers for `/start`, which register their routes when they are created."""
+
     def __init__(
         self,
         services: Services[T],
@@ -66,14 +71,14 @@ class Starting(Generic[T]):
         services.serve("POST", "/start", self.answer)
 
     async def show(self, arrived: HttpRequest) -> HttpResponse:
-        """The form, filled in by the query."""
-        who = await self._sessions.of(arrived.headers) or LinkClaims("")
-        if not await self.may_start(who, arrived.address):
+        """Show the form, prefilled from the query string, if the visitor may create a group."""
+        claims = await self._sessions.of(arrived.headers) or LinkClaims("")
+        if not await self.may_start(claims, arrived.address):
             return self._refused(arrived)
-        return await self._form(replace(who, starts=True), arrived, arrived.query)
+        return await self._form(replace(claims, starts=True), arrived, arrived.query)
 
     async def first(self, arrived: HttpRequest) -> HttpResponse:
-        """The operator's link. It leads to the same page once there is a group."""
+        """Show the form for the operator's link, or redirect to `/start` once a group exists."""
         if await self._engine.store.read(lambda tx: tx.has_groups()):
             return redirect("/start")
         if self._links.unreachable is not None:
@@ -81,108 +86,131 @@ class Starting(Generic[T]):
         return await self._form(LinkClaims("", starts=True), arrived, arrived.query)
 
     async def answer(self, arrived: HttpRequest) -> HttpResponse:
-        """Something was filled in: shows who would be invited, sends the link to somebody whom we do not know, or has
-        it changed."""
+        """Validate the form with a dry run, and show the next page.
+
+        That is the preview, the form again (to edit it or correct errors), or a notice that a confirmation
+        link was emailed to an unknown visitor.
+        """
         try:
-            posted = await self._sessions.posted(arrived)
-            given = dict(
+            submission = await self._sessions.posted(arrived)
+            values = dict(
                 parse_submission(
-                    posted.fields, Request("", posted.page.account, _NOWHERE, RequestSource.FORM)
+                    submission.fields, Request("", submission.page.account, _NOWHERE, RequestSource.FORM)
                 ).given
             )
         except TooLong:
             return self._sign_in.page(
                 arrived, Text("Your list is too long. Please paste it in parts."), status=413
             )
-        except LinkExpiredError as ended:
-            return await self._too_old(ended.was, arrived)
+        except LinkExpiredError as error:
+            return await self._too_old(error.was, arrived)
         except (BadSignatureError, ValueError):
             return redirect("/start")
-        who = posted.page
-        if not who.starts:
+        claims = submission.page
+        if not claims.starts:
             return self._refused(arrived)
-        if posted.one("do") == "change":
-            return await self._form(who, arrived, given)
-        typed = {name: given.pop(name, "").strip() for name in (NAME, MAIL)}
-        if not who.user:
-            who = replace(who, user=generate_key(), name=typed[NAME][:80], mail=typed[MAIL])
-        faults = () if posted.page.user else _wrong(typed)
-        answer = await rehearse(self._engine, self._request(who, arrived, given))
-        if faults or not isinstance(answer, Reply) or not answer.accepted:
-            faults += answer.faults
-            if isinstance(answer, Form):
-                empty = (each.name for each in answer.fields if each.required and not each.value)
-                faults += tuple(FieldError(name, Text("Please fill this in.")) for name in empty)
-            if not faults and isinstance(answer, Reply):
-                return self._drawn(Renderer(reader=answer.reader).page(answer.blocks), answer.reader, 409)
-            return await self._form(posted.page, arrived, given | typed, faults)
-        if posted.one("do") == "mail" and not posted.page.user:
-            path = replace(who, path=START, given={**given, "send": "yes"}, key="")
+        if submission.one("do") == "change":
+            return await self._form(claims, arrived, values)
+        identity = {name: values.pop(name, "").strip() for name in (NAME, MAIL)}
+        if not claims.user:
+            claims = replace(claims, user=generate_key(), name=identity[NAME][:80], mail=identity[MAIL])
+        errors = () if submission.page.user else _wrong(identity)
+        response = await rehearse(self._engine, self._request(claims, arrived, values))
+        if errors or not isinstance(response, Reply) or not response.accepted:
+            errors += response.faults
+            if isinstance(response, Form):
+                empty = (field.name for field in response.fields if field.required and not field.value)
+                errors += tuple(FieldError(name, Text("Please fill this in.")) for name in empty)
+            if not errors and isinstance(response, Reply):
+                return self._drawn(
+                    Renderer(reader=response.reader).page(response.blocks), response.reader, 409
+                )
+            return await self._form(submission.page, arrived, values | identity, errors)
+        if submission.one("do") == "mail" and not submission.page.user:
+            link_claims = replace(claims, path=START, given={**values, "send": "yes"}, key="")
 
-            async def again(why: LazyText) -> HttpResponse:
-                return await self._form(posted.page, arrived, given | typed, (FieldError(MAIL, why),))
+            async def show_error(message: LazyText) -> HttpResponse:
+                return await self._form(
+                    submission.page, arrived, values | identity, (FieldError(MAIL, message),)
+                )
 
-            return await self._sign_in.invite(who.mail, path, arrived, _errand(given, answer), again)
-        last = await self._engine.form(self._request(who, arrived, {**given, "send": "yes"}), keep=False)
+            return await self._sign_in.invite(
+                claims.mail, link_claims, arrived, _errand(values, response), show_error
+            )
+        final_form = await self._engine.form(
+            self._request(claims, arrived, {**values, "send": "yes"}), keep=False
+        )
         return self._preview(
-            posted.page, given | typed, answer, last.fields if isinstance(last, Form) else ()
+            submission.page,
+            values | identity,
+            response,
+            final_form.fields if isinstance(final_form, Form) else (),
         )
 
     async def _too_old(self, page: LinkClaims, arrived: HttpRequest) -> HttpResponse:
-        """The form was open for more than a day. It comes back with all that was typed, if they may still start a
-        group. Else they can copy it."""
+        """Show an expired form again with its values.
+
+        A visitor who may no longer create a group is shown their text to copy instead.
+        """
         try:
-            sent = fields_of(arrived)
-            given = parse_submission(sent, Request("", page.account, _NOWHERE, RequestSource.FORM)).given
+            fields = fields_of(arrived)
+            values = parse_submission(fields, Request("", page.account, _NOWHERE, RequestSource.FORM)).given
         except (BadSignatureError, ValueError):
             return redirect("/start")
-        who = await self._sessions.of(arrived.headers) or LinkClaims("")
+        claims = await self._sessions.of(arrived.headers) or LinkClaims("")
         is_first = page.starts and not await self._engine.store.read(lambda tx: tx.has_groups())
-        if is_first or await self.may_start(who, arrived.address):
-            late = FieldError("", Text("This page was open for a long time. Please send it again."))
-            return await self._form(replace(who, starts=True), arrived, given, (late,))
-        written = what_was_written(sent, Renderer(reader=negotiate_locale(arrived.headers)))
-        return self._sign_in.page(arrived, Text("This page is too old"), status=403, below=written)
+        if is_first or await self.may_start(claims, arrived.address):
+            expiry_error = FieldError("", Text("This page was open for a long time. Please send it again."))
+            return await self._form(replace(claims, starts=True), arrived, values, (expiry_error,))
+        entered_text = what_was_written(fields, Renderer(reader=negotiate_locale(arrived.headers)))
+        return self._sign_in.page(arrived, Text("This page is too old"), status=403, below=entered_text)
 
     async def may_start(self, who: LinkClaims, address: str) -> bool:
+        """Return whether a visitor may create a group.
+
+        This requires email and a verified public URL. Under the members policy, a visitor on loopback may
+        also create the first group.
+        """
         if not self._sign_in.works or self._who is WhoStarts.NOBODY or self._links.unreachable is not None:
             return False
         if self._who is WhoStarts.EVERYBODY:
             return True
         is_operator = bool(address) and ip_address(address).is_loopback
 
-        def look(tx: T) -> bool:
+        def is_eligible(tx: T) -> bool:
             return bool(who.user and tx.own_groups(who.account)) or (is_operator and not tx.has_groups())
 
-        return await self._engine.store.read(look)
+        return await self._engine.store.read(is_eligible)
 
     def _refused(self, arrived: HttpRequest) -> HttpResponse:
-        missing = self._links.unreachable
+        problem = self._links.unreachable
         if not self._sign_in.works:
-            missing = Text("This server cannot send e-mail yet.")
-        if missing is not None and self._who is not WhoStarts.NOBODY:
-            return self._not_ready(missing, arrived)
-        why = Text("Groups here are started by people who belong to one.")
+            problem = Text("This server cannot send e-mail yet.")
+        if problem is not None and self._who is not WhoStarts.NOBODY:
+            return self._not_ready(problem, arrived)
+        reason = Text("Groups here are started by people who belong to one.")
         if self._who is WhoStarts.NOBODY:
-            why = Text("Groups here are started in a chat.")
+            reason = Text("Groups here are started in a chat.")
         if self._frame.operator:
-            why = Text("{why} Ask {operator}.", why=why, operator=self._frame.operator)
-        return self._sign_in.page(arrived, _TITLE, why, status=403)
+            reason = Text("{why} Ask {operator}.", why=reason, operator=self._frame.operator)
+        return self._sign_in.page(arrived, _TITLE, reason, status=403)
 
     def _not_ready(self, missing: LazyText, arrived: HttpRequest) -> HttpResponse:
-        """Said before anything is typed."""
-        reader = negotiate_locale(arrived.headers)
-        recipe = Link(Text("Set up a server"), MessageRef(ChannelRef(WEB_PLATFORM, "", ""), RECIPE[1:]))
-        who = self._frame.operator or Text("the person who runs it")
-        cure = Text("Show this page to {who}. The steps are in this guide: {guide}", who=who, guide=recipe)
-        blocks = Heading(Text("This server is not ready yet")), Paragraph(missing), Paragraph(cure)
-        return self._drawn(Renderer(reader=reader).page(blocks), reader, 403)
+        """Explain that the server is not set up yet, before the visitor has entered anything."""
+        locale = negotiate_locale(arrived.headers)
+        guide_link = Link(Text("Set up a server"), MessageRef(ChannelRef(WEB_PLATFORM, "", ""), RECIPE[1:]))
+        operator = self._frame.operator or Text("the person who runs it")
+        remedy = Text(
+            "Show this page to {who}. The steps are in this guide: {guide}", who=operator, guide=guide_link
+        )
+        blocks = Heading(Text("This server is not ready yet")), Paragraph(missing), Paragraph(remedy)
+        return self._drawn(Renderer(reader=locale).page(blocks), locale, 403)
 
     def _request(self, who: LinkClaims, arrived: HttpRequest, given: Mapping[str, str]) -> Request:
-        known = PlatformInfo(name=who.name, mail=who.mail, locale=locale_of(arrived.headers), may_start=True)
-        where = ChannelRef.private(who.account)
+        info = PlatformInfo(name=who.name, mail=who.mail, locale=locale_of(arrived.headers), may_start=True)
+        channel = ChannelRef.private(who.account)
         return Request(
-            generate_key(), who.account, where, RequestSource.FORM, path=START, given=given, known=known
+            generate_key(), who.account, channel, RequestSource.FORM, path=START, given=given, known=info
         )
 
     # Pages
@@ -194,49 +222,49 @@ class Starting(Generic[T]):
         given: Mapping[str, str],
         faults: tuple[FieldError, ...] = (),
     ) -> HttpResponse:
-        known = {name: value for name, value in given.items() if name in self._engine.specs[START].by_name}
-        form = await self._engine.form(self._request(who, arrived, known), keep=False)
+        arguments = {
+            name: value for name, value in given.items() if name in self._engine.specs[START].by_name
+        }
+        form = await self._engine.form(self._request(who, arrived, arguments), keep=False)
         if not isinstance(form, Form):
             return self._drawn(Renderer(reader=form.reader).page(form.blocks), form.reader, 403)
         if not who.user:
-            own = (replace(each, value=given.get(each.name, "")) for each in _WHO_ARE_YOU)
-            form = replace(form, fields=(*form.fields, *own))
+            identity_fields = (replace(field, value=given.get(field.name, "")) for field in _WHO_ARE_YOU)
+            form = replace(form, fields=(*form.fields, *identity_fields))
         form = with_errors(form, faults)
-        asked = {field.name for field in form.fields}
-        kept = {f"f-{name}": value for name, value in known.items() if name not in asked}
-        marks = Html(hidden_inputs(once=self._links.page(who)) + hidden_inputs(**kept))
-        renderer = Renderer(reader=form.reader, hidden=marks)
+        field_names = {field.name for field in form.fields}
+        hidden_values = {f"f-{name}": value for name, value in arguments.items() if name not in field_names}
+        hidden = Html(hidden_inputs(once=self._links.page(who)) + hidden_inputs(**hidden_values))
+        renderer = Renderer(reader=form.reader, hidden=hidden)
         return self._drawn(render_form(form, renderer, action="/start"), form.reader, 409 if faults else 200)
 
     def _preview(
         self, who: LinkClaims, given: Mapping[str, str], answer: Reply, fields: Sequence[FormField]
     ) -> HttpResponse:
-        """`fields`: what is asked at last."""
+        """Render the preview page, including the `fields` that are asked for only at confirmation."""
         renderer = Renderer(reader=answer.reader)
-        people = _people(answer)
-        shown: tuple[Block, ...] = (Heading(Text("Start {group}?", group=given.get("name", ""))),)
-        if people:
-            shown = tuple(block for block in answer.blocks if not isinstance(block, ButtonRow))
-        marks = {f"f-{name}": value for name, value in given.items() if value}
-        go, note = (
-            _SEND.format(label=Html(renderer.say(Text("Send me the link")))),
-            Text("Nothing has been sent yet."),
-        )
+        invitee_count = _people(answer)
+        blocks: tuple[Block, ...] = (Heading(Text("Start {group}?", group=given.get("name", ""))),)
+        if invitee_count:
+            blocks = tuple(block for block in answer.blocks if not isinstance(block, ButtonRow))
+        hidden_values = {f"f-{name}": value for name, value in given.items() if value}
         if who.user:
-            label = Text("Start and invite") if people else Text("Start group")
-            go = _START.format(label=Html(renderer.say(label)))
+            label = Text("Start and invite") if invitee_count else Text("Start group")
+            button = _START.format(label=Html(renderer.say(label)))
+            note = Text("Nothing has been sent yet.")
         else:
+            button = _SEND.format(label=Html(renderer.say(Text("Send me the link"))))
             note = Text(
                 "We send a link to {address}. When you open it and press its button, the group starts.",
                 address=given.get(MAIL, ""),
             )
         main = _PREVIEW.format(
-            shown=renderer.page(shown),
-            hidden=hidden_inputs(once=self._links.page(who), path=START, **marks),
-            go=go,
+            shown=renderer.page(blocks),
+            hidden=hidden_inputs(once=self._links.page(who), path=START, **hidden_values),
+            go=button,
             change=Html(renderer.say(Text("Change"))),
             note=Html(renderer.say(note)),
-            fields=Html("".join(field_html(each, renderer) for each in fields)),
+            fields=Html("".join(field_html(field, renderer) for field in fields)),
         )
         return self._drawn(main, answer.reader)
 
@@ -248,41 +276,41 @@ _NOWHERE: Final = ChannelRef("", "", "")
 
 
 def _wrong(typed: Mapping[str, str]) -> tuple[FieldError, ...]:
-    """What is wrong with a name and an address."""
-    faults = () if typed[NAME] else (FieldError(NAME, Text("Please fill this in.")),)
+    """Return the errors in a visitor's name and email address."""
+    errors = () if typed[NAME] else (FieldError(NAME, Text("Please fill this in.")),)
     try:
         mail_address(typed[MAIL])
     except ValueError:
-        return (*faults, FieldError(MAIL, Text("This is no e-mail address. Please check it.")))
-    return faults
+        return (*errors, FieldError(MAIL, Text("This is no e-mail address. Please check it.")))
+    return errors
 
 
 def _people(answer: Reply) -> int:
-    """How many would be invited."""
     return sum(len(block.rows) for block in answer.blocks if isinstance(block, Table))
 
 
 def _errand(given: Mapping[str, str], answer: Reply) -> Errand:
-    group, people = given.get("name", ""), _people(answer)
-    subject: LazyText = Text(
-        "Start your group"
-    )  # Anybody can type any address: the name stands inside, quoted.
-    said: LazyText = Text("When you press the button, the group “{group}” starts.", group=group)
+    group, invitee_count = given.get("name", ""), _people(answer)
+    # Anyone can enter any address, so the group's name appears only in the body, in quotes.
+    subject: LazyText = Text("Start your group")
+    body: LazyText = Text("When you press the button, the group “{group}” starts.", group=group)
     label = Text("Start group")
-    if people:
+    if invitee_count:
         subject = Plural(
-            "Start your group: {n} invitation waits", "Start your group: {n} invitations wait", n=people
+            "Start your group: {n} invitation waits",
+            "Start your group: {n} invitations wait",
+            n=invitee_count,
         )
-        said = Plural(
+        body = Plural(
             "When you press the button, the group “{group}” starts, and {n} person is invited.",
             "When you press the button, the group “{group}” starts, and {n} people are invited.",
-            n=people,
+            n=invitee_count,
             group=group,
         )
         label = Text("Start and invite")
     return Errand(
         subject,
-        said,
+        body,
         label,
         lambda address: Text(
             "Open the link that we sent to {address}, and press its button.", address=address

@@ -1,4 +1,7 @@
-"""The guides as pages. `/help/guides/member` is `docs/guides/member.md`, so the links between them stay as they are."""
+"""The guides as web pages.
+
+`/help/guides/member` serves `docs/guides/member.md`, so relative links between guides work unchanged.
+"""
 
 from __future__ import annotations
 
@@ -19,10 +22,10 @@ from bot.models.interactions import UserLocale
 
 ROOT: Final = "/help"
 RECIPE: Final = f"{ROOT}/guides/server"
-"""How to set up a server."""
+"""The guide to setting up a server."""
 _HERE: Final = Path(__file__).parents[1]
 FOLDER: Final = _HERE / "docs" if (_HERE / "docs").is_dir() else _HERE.parents[1] / "docs"
-"""A wheel has them beside this file."""
+"""The documentation, which is inside the package in a wheel, and at the top level in a checkout."""
 SHEET: Final = (_HERE / "static" / "guides.css").read_bytes()
 _TEXT: Final = "text/plain; charset=utf-8"
 _KINDS: Final = {
@@ -43,12 +46,12 @@ _PLACE: Final = Navigation(menu=((f"{ROOT}/", Text("Guides")),))
 
 @cache
 def _files() -> Mapping[str, Path]:
-    """By address. Nothing else is ever read."""
-    found = {}
+    """Map URL paths to files. No file outside this index is ever read."""
+    files = {}
     for file in FOLDER.rglob("*"):
         if file.suffix in _KINDS:
-            found[_address(file.relative_to(FOLDER).as_posix())] = file
-    return found
+            files[_address(file.relative_to(FOLDER).as_posix())] = file
+    return files
 
 
 def _address(name: str) -> str:
@@ -56,33 +59,36 @@ def _address(name: str) -> str:
 
 
 def ways_in(language: str) -> Html:
-    """For the first page: what people ask before they begin."""
-    asked = (
+    """Render the home page's links to the guides that newcomers need first."""
+    entries = (
         ("", Text("Guides")),
         ("guides/first-vote", Text("Your first vote by e-mail")),
         ("guides/costs", Text("What it costs")),
         ("guides/handover", Text("If the person who runs it leaves")),
     )
-    return Html("<br>".join(link(f"{ROOT}/{to}", words, language) for to, words in asked))
+    return Html("<br>".join(link(f"{ROOT}/{path}", label, language) for path, label in entries))
 
 
 class Guides:
+    """The handler for `/help`, which caches each rendered guide."""
+
     def __init__(self, frame: PageLayout) -> None:
         self._frame = frame
         self._pages: dict[str, bytes] = {}
 
     def serve(self, serve: Callable[[str, str, HttpHandler], None]) -> None:
+        """Register the routes for `/help` and everything below it."""
         for path in (ROOT, f"{ROOT}/*"):
             serve("GET", path, self._answer)
 
     async def _answer(self, arrived: HttpRequest) -> HttpResponse:
-        """All below `ROOT`. What is no guide leads to the list of them."""
+        """Serve a guide or one of its assets. Unknown paths redirect to the index."""
         path, file = arrived.path, _files().get(arrived.path)
         if path == f"{ROOT}/guides.css":
             return HttpResponse(200, SHEET, "text/css; charset=utf-8", _KEPT)
         if file is None:
-            meant = path.removesuffix(".md")
-            return redirect(meant if meant in _files() else f"{ROOT}/" if _files() else "/")
+            without_suffix = path.removesuffix(".md")
+            return redirect(without_suffix if without_suffix in _files() else f"{ROOT}/" if _files() else "/")
         if file.suffix != ".md":
             return HttpResponse(200, file.read_bytes(), _KINDS[file.suffix], _PICTURE)
         if path not in self._pages:
@@ -90,28 +96,33 @@ class Guides:
         return HttpResponse(200, self._pages[path], HTML, _KEPT)
 
     def page(self, text: str, path: str) -> bytes:
-        """`text` is Markdown of ours, which may hold HTML. `path`: the address from which its links count."""
-        from markdown_it import MarkdownIt  # Slow to load, and few ask for it.
+        """Render a guide as a whole page.
+
+        Args:
+            text: Trusted Markdown, which may contain HTML.
+            path: The URL path against which relative links are resolved.
+        """
+        from markdown_it import MarkdownIt  # Imported late: it is slow to load and rarely needed.
 
         markdown = MarkdownIt("commonmark").enable("table")
         tokens, titles = markdown.parse(text), list[str]()
-        for token, inside in pairwise(tokens):
+        for token, next_token in pairwise(tokens):
             if token.type == "heading_open":
-                titles.append(inside.content)
-                token.attrSet("id", re.sub(r"[^\w\- ]", "", inside.content.lower()).replace(" ", "-"))
+                titles.append(next_token.content)
+                token.attrSet("id", re.sub(r"[^\w\- ]", "", next_token.content.lower()).replace(" ", "-"))
         html = markdown.renderer.render(tokens, markdown.options, {})
-        html = re.sub(r'<a href="([^"]*)">(.*?)</a>', lambda found: _link(found, path), html, flags=re.DOTALL)
+        html = re.sub(r'<a href="([^"]*)">(.*?)</a>', lambda match: _link(match, path), html, flags=re.DOTALL)
         return self._frame.page(
             Html(f'<div class="guide">{html}</div>'), UserLocale(), _PLACE, titles[0], head=_HEAD
         )
 
 
 def _link(found: re.Match[str], path: str) -> str:
-    """What is no guide, such as a file of the program, keeps its words alone."""
-    to, words = found.groups()
-    name, mark, place = to.partition("#")
+    """Resolve a relative link. A link to a file that is not served, such as source code, becomes text."""
+    href, label = found.groups()
+    name, separator, fragment = href.partition("#")
     if not name or "://" in name:
         return found[0]
-    address = posixpath.normpath(posixpath.join(posixpath.dirname(path), name))
-    address = _address(address.removeprefix(f"{ROOT}/")) if address.startswith(f"{ROOT}/") else ""
-    return f'<a href="{address}{mark}{place}">{words}</a>' if address in _files() else words
+    target = posixpath.normpath(posixpath.join(posixpath.dirname(path), name))
+    target = _address(target.removeprefix(f"{ROOT}/")) if target.startswith(f"{ROOT}/") else ""
+    return f'<a href="{target}{separator}{fragment}">{label}</a>' if target in _files() else label

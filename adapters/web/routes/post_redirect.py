@@ -1,4 +1,4 @@
-"""What was answered to a form has an address of its own. So going back, or reloading, sends nothing again."""
+"""Post/Redirect/Get, so that reloading or going back never submits a form again."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from bot.engine.platform import HttpResponse
 from bot.frozen import frozen
 
 MOST: Final = 5000
-"""Pages that are kept. They are packed, to some 2 kB each."""
+"""The number of pages to keep. Each takes about 2 kB when compressed."""
 _AT: Final = "/said/"
 
 
@@ -24,14 +24,22 @@ class _Page:
 
 
 class FlashStore:
+    """An in-memory store of the pages that result from form submissions."""
+
     def __init__(self) -> None:
         self._pages: OrderedDict[str, _Page] = OrderedDict()
         self._unread: set[str] = set()
-        """Browsers without cookies have no session. They come at once, and once."""
+        """Pages that anyone with the key can fetch once, because browsers without cookies have no session."""
 
     def keep(self, key: str, session: str, sent: HttpResponse, instead: str = "") -> HttpResponse:
-        """Leads to the page that was `sent`, at an address that ends with `key`. Only the session with its own key can
-        read it again. `instead`: a page that shows the same, to a browser that keeps its session."""
+        """Store a response, and return a redirect to it.
+
+        Args:
+            key: The last segment of the page's URL.
+            session_key: The only session that can fetch the page more than once.
+            response: The page. Its headers are sent with the redirect.
+            canonical_path: A page with the same content, to which that session is redirected instead.
+        """
         page = HttpResponse(
             sent.status, zlib.compress(sent.body, 1), sent.kind, {"Cache-Control": "no-store"}
         )
@@ -42,7 +50,7 @@ class FlashStore:
         return redirect(_AT + key, headers=sent.headers)
 
     def read(self, path: str, session: str) -> HttpResponse | None:
-        """None: it is somebody else's, or so old that we forgot it."""
+        """Return the stored page or a redirect, or None if it was evicted or belongs to another session."""
         key = path.removeprefix(_AT)
         page = self._pages.get(key)
         if page is None or not (key in self._unread or page.session == session):

@@ -1,8 +1,9 @@
-"""What one person sees and does in a browser: the inbox, the page behind a link, and every button and form of every
-page. Reading changes nothing, since programs open each link in an e-mail, too."""
+"""Personal pages: the inbox, the pages that links open, and all button clicks and form submissions.
+
+GET requests are meant to change nothing, because email scanners open every link.
+"""
 
 from __future__ import annotations
-
 import re
 from collections import OrderedDict
 from collections.abc import Mapping
@@ -10,64 +11,99 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
 from hashlib import sha256
-from typing import Final, Generic
+from typing import Final
+from typing import Generic
 from urllib.parse import urlencode
-
 from markupsafe import Markup
-
-from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line, hidden_inputs
+from adapters.common.html.renderer import EMPTY_HTML
+from adapters.common.html.renderer import Html
+from adapters.common.html.renderer import Renderer
+from adapters.common.html.renderer import first_line
+from adapters.common.html.renderer import hidden_inputs
 from adapters.common.links.scope import LinkScope
-from adapters.common.links.sessions import Posted, Sessions, TooLong, fields_of, mark_of
-from adapters.common.links.signing import (
-    REVERT_PATH,
-    BadSignatureError,
-    LinkClaims,
-    LinkExpiredError,
-    LinkPurpose,
-    LinkSigner,
-)
+from adapters.common.links.sessions import Sessions
+from adapters.common.links.sessions import TooLong
+from adapters.common.links.sessions import fields_of
+from adapters.common.links.sessions import mark_of
+from adapters.common.links.signing import REVERT_PATH
+from adapters.common.links.signing import BadSignatureError
+from adapters.common.links.signing import LinkClaims
+from adapters.common.links.signing import LinkExpiredError
+from adapters.common.links.signing import LinkPurpose
+from adapters.common.links.signing import LinkSigner
 from adapters.common.links.start import WhoStarts
 from adapters.common.rate_limits import RateLimit
 from adapters.email.gateway import EmailGateway
-from adapters.email.page_links import FoundPage, find_page
+from adapters.email.page_links import FoundPage
+from adapters.email.page_links import find_page
 from adapters.web.http.client_address import network
 from adapters.web.http.server import redirect
 from adapters.web.routes.create_group import Starting
 from adapters.web.routes.post_redirect import FlashStore
-from adapters.web.routes.public import FOR, Guest
-from adapters.web.routes.responses import GO, Screens
+from adapters.web.routes.public import FOR
+from adapters.web.routes.public import Guest
+from adapters.web.routes.responses import GO
+from adapters.web.routes.responses import Screens
 from adapters.web.routes.revert_email import RevertPage
-from adapters.web.routes.sign_in import SignIn, locale_of, negotiate_locale
-from adapters.web.views.command_labels import for_strangers, joins
-from adapters.web.views.forms import as_sent, filled_before, parse_submission, what_was_written, with_errors
+from adapters.web.routes.sign_in import SignIn
+from adapters.web.routes.sign_in import locale_of
+from adapters.web.routes.sign_in import negotiate_locale
+from adapters.web.views.command_labels import for_strangers
+from adapters.web.views.command_labels import joins
+from adapters.web.views.forms import as_sent
+from adapters.web.views.forms import filled_before
+from adapters.web.views.forms import parse_submission
+from adapters.web.views.forms import what_was_written
+from adapters.web.views.forms import with_errors
 from adapters.web.views.group_header import NEW
 from adapters.web.views.layout import PageLayout
 from adapters.web.views.link_buttons import LinkButtons
-from bot.addresses import WEB_PLATFORM, ChannelRef, canonical_mailbox
-from bot.blocks import Button, ButtonRow, Heading, Paragraph, StatusLine
-from bot.engine.platform import HttpRequest, HttpResponse, Services
+from bot.addresses import WEB_PLATFORM
+from bot.addresses import ChannelRef
+from bot.addresses import canonical_mailbox
+from bot.blocks import Button
+from bot.blocks import ButtonRow
+from bot.blocks import Heading
+from bot.blocks import Paragraph
+from bot.blocks import StatusLine
+from bot.engine.platform import HttpRequest
+from bot.engine.platform import HttpResponse
+from bot.engine.platform import Services
 from bot.engine.user_queue import PerUserQueue
-from bot.errors import ErrorCode, FieldError
-from bot.framework.buttons import CHANGE_EMAIL, EDIT, INBOX, INVITATION, START, YES
-from bot.framework.signature import GROUP, WINDOW, CommandSignature
-from bot.i18n import Bold, LazyText, Text, join_and, verbatim
+from bot.errors import ErrorCode
+from bot.errors import FieldError
+from bot.framework.buttons import CHANGE_EMAIL
+from bot.framework.buttons import EDIT
+from bot.framework.buttons import INBOX
+from bot.framework.buttons import INVITATION
+from bot.framework.buttons import START
+from bot.framework.buttons import YES
+from bot.framework.signature import GROUP
+from bot.framework.signature import WINDOW
+from bot.framework.signature import CommandSignature
+from bot.i18n import Bold
+from bot.i18n import LazyText
+from bot.i18n import Text
+from bot.i18n import join_and
+from bot.i18n import verbatim
 from bot.models.auth import AuthLevel
-from bot.models.interactions import (
-    Form,
-    FormField,
-    PlatformInfo,
-    Reply,
-    Request,
-    RequestSource,
-    Response,
-    SystemActor,
-)
+from bot.models.interactions import Form
+from bot.models.interactions import FormField
+from bot.models.interactions import PlatformInfo
+from bot.models.interactions import Reply
+from bot.models.interactions import Request
+from bot.models.interactions import RequestSource
+from bot.models.interactions import Response
+from bot.models.interactions import SystemActor
 from bot.models.members import Role
-from bot.models.notifications import NO_MESSAGES, fewer_messages
-from bot.ports import ADDRESSES, T
+from bot.models.notifications import NO_MESSAGES
+from bot.models.notifications import fewer_messages
+from bot.ports import ADDRESSES
+from bot.ports import T
 from bot.rendering.plain_text import list_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import generate_key
+from adapters.common.links.sessions import FormSubmission
 
 _WHO_ARE_YOU: Final = (
     FormField(
@@ -79,20 +115,22 @@ _WHO_ARE_YOU: Final = (
     ),
     FormField("own_mail", Text("Your e-mail address"), required=True, most=254),
 )
-"""Asked of somebody whom we do not know yet."""
+"""The fields in which an unknown visitor identifies themselves."""
 NEWCOMERS: Final = 300
-"""People whom we did not know who can comment from one network in a day; as many can sign. A conference, no machine."""
+"""Unknown visitors per network and command, such as commenting. This admits a conference, but not a bot."""
 _OPENED: Final = 100
-"""Links that end when somebody signs out where they opened them."""
+"""The number of opened links that a session tracks, and revokes on signing out."""
 _CARRIED: Final = 4000
-"""Characters that a link carries. Longer ones would not open."""
+"""The characters of text that a link can carry. Longer links would not open."""
 _REMEMBERED: Final = 10_000
-"""Pages whose last sent form we remember."""
+"""The number of pages whose latest submission is remembered."""
 _LOCAL: Final = re.compile(r"/(?![/\\])[!-~]{0,300}")
-"""An address on this server."""
+"""Matches a path on this server."""
 
 
 class PrivatePages(Generic[T]):
+    """The handlers for personal pages, which register their routes when they are created."""
+
     def __init__(
         self,
         services: Services[T],
@@ -105,7 +143,7 @@ class PrivatePages(Generic[T]):
         self._sessions = Sessions(links, services.engine.store, services.vault, services.clock)
         self._sign_in = SignIn(services, links, self._sessions, mail, frame)
         self._arriving = PerUserQueue()
-        """Who comes for the first time, by mailbox: two links that are followed at once make one account."""
+        """A queue per mailbox, so that two links that are followed at once create only one account."""
         self._newcomers = RateLimit(services.clock, NEWCOMERS, timedelta(days=1))
         self._sent: OrderedDict[str, tuple[str, int]] = OrderedDict()
         self._said = FlashStore()
@@ -122,331 +160,382 @@ class PrivatePages(Generic[T]):
         services.serve("POST", f"{REVERT_PATH}*", revert.submit)
         services.serve("GET", "/inbox", self.inbox)
         services.serve("POST", "/do", self.do)
-        services.serve("GET", "/do", self.inbox)  # A browser opens its last page again.
+        services.serve("GET", "/do", self.inbox)  # A browser may restore its last page by GET.
         services.serve("GET", "/said/*", self.said)
         services.serve("GET", "/ask/*", self.open)
 
     async def settle(self) -> None:
-        """Waits until what is sent behind an answer has been sent."""
+        """Send all emails that were deferred until after a response, and wait for them."""
         await self._sign_in.settle()
 
-    # Reading
+    # GET handlers
 
     async def guest(self, arrived: HttpRequest, place: str) -> Guest | None:
-        """Who is signed in, on a page of the group with the address `place`."""
+        """Return the signed-in viewer of a group's page or calendar, or None for an anonymous request."""
         if arrived.path == f"/{place}.ics" and FOR in arrived.query:
             return await self._subscriber(arrived.query[FOR], place)
-        who = await self._sessions.of(arrived.headers)
-        if who is None:
+        claims = await self._sessions.of(arrived.headers)
+        if claims is None:
             return None
-        who = replace(who, place=place)
-        return await self._screens.guest(who, self._request(who, arrived))
+        claims = replace(claims, place=place)
+        return await self._screens.guest(claims, self._request(claims, arrived))
 
     async def _subscriber(self, written: str, place: str) -> Guest | None:
-        """Whose calendar asks: programs do not sign in."""
+        """Authenticate a calendar client by the token in its URL, because it cannot sign in."""
         with suppress(BadSignatureError, LinkExpiredError):
-            who, _ = await self._sessions.read(LinkPurpose.CALENDAR, written)
-            return Guest(who.account, hidden_inputs()) if who.place == place else None
+            claims, _ = await self._sessions.read(LinkPurpose.CALENDAR, written)
+            return Guest(claims.account, hidden_inputs()) if claims.place == place else None
         return None
 
     async def inbox(self, arrived: HttpRequest) -> HttpResponse:
-        who = await self._sessions.of(arrived.headers)
-        if who is None:
+        """Show the user's inbox, or the sign-in page if there is no session."""
+        claims = await self._sessions.of(arrived.headers)
+        if claims is None:
             return self._sign_in.page(arrived, Text("Get your link"), status=403)
-        request = self._request(who, arrived, INBOX)
-        answer = await self._engine.handle(request)
-        beside = await self._sign_in.beside_inbox(who, answer.reader)
-        return await self._screens.page(who, answer, request, beside=beside)
+        request = self._request(claims, arrived, INBOX)
+        response = await self._engine.handle(request)
+        sidebar = await self._sign_in.beside_inbox(claims, response.reader)
+        return await self._screens.page(claims, response, request, beside=sidebar)
 
     async def follow(self, arrived: HttpRequest) -> HttpResponse:
-        """The page to which a link leads."""
+        """Verify a personal link, and show the page or form that it leads to.
+
+        Nothing is submitted, except that a contribution is posted at once if the link is opened in the
+        browser that wrote it.
+        """
         try:
-            who, made = await self._sessions.read(LinkPurpose.LINK, arrived.path.removeprefix("/in/"))
-        except LinkExpiredError as ended:
-            was_for, written = await self._was_for(ended.was), _carried(ended.was, arrived)
+            claims, issued_at = await self._sessions.read(LinkPurpose.LINK, arrived.path.removeprefix("/in/"))
+        except LinkExpiredError as error:
+            subject = await self._was_for(error.was)
+            entered_text = _carried(error.was, arrived)
             return self._sign_in.page(
-                arrived, Text("This link has ended"), was_for, status=403, below=written
+                arrived, Text("This link has ended"), subject, status=403, below=entered_text
             )
         except BadSignatureError:
             advice = Text("E-mail programs sometimes break long lines: copy all of it, or get a new one.")
             return self._sign_in.page(arrived, Text("This link is not complete"), advice, status=404)
-        if who.path == START and not who.user:
+        if claims.path == START and not claims.user:
             return await self.starting.first(arrived)
-        mark, path = mark_of(arrived.path.removeprefix("/in/")), who.path or INBOX
-        who, session = self._scope.opened(who, mark, made), await self._sessions.of(arrived.headers)
+        link_id, path = mark_of(arrived.path.removeprefix("/in/")), claims.path or INBOX
+        claims = self._scope.opened(claims, link_id, issued_at)
+        session = await self._sessions.of(arrived.headers)
         request = self._request(
-            who, arrived, path, who.given, RequestSource.PRESS if not who.place else RequestSource.FORM
+            claims,
+            arrived,
+            path,
+            claims.given,
+            RequestSource.PRESS if not claims.place else RequestSource.FORM,
         )
         if (
-            who.name
-            and self._sessions.has_written(who, arrived.headers)
-            and not await self._scope.was_used(who)
+            claims.name
+            and self._sessions.has_written(claims, arrived.headers)
+            and not await self._scope.was_used(claims)
         ):
-            return await self._post_written(who, session, arrived)
-        if (who.path, who.given) == NO_MESSAGES:
-            call = await self._screens.call(self._request(who, arrived))
-            answer: Response = Reply(fewer_messages(), reader=call.locale)
+            return await self._post_written(claims, session, arrived)
+        if (claims.path, claims.given) == NO_MESSAGES:
+            ctx = await self._screens.call(self._request(claims, arrived))
+            response: Response = Reply(fewer_messages(), reader=ctx.locale)
         elif self._reads(path):
-            auth = session.auth if session and session.user == who.user else who.auth
-            page = self._request(who, arrived, path, who.given, RequestSource.PAGE)
-            answer = await self._engine.handle(_with_auth(page, auth))
-        elif WINDOW in who.given:  # A draft keeps what a form cannot hold.
-            answer = await self._engine.form(self._request(who, arrived, path, who.given))
-            who = replace(who, given={})
-        elif GROUP in who.given or path == CHANGE_EMAIL:
-            answer = await self._asked_first(who, arrived)
+            auth = session.auth if session and session.user == claims.user else claims.auth
+            page_request = self._request(claims, arrived, path, claims.given, RequestSource.PAGE)
+            response = await self._engine.handle(_with_auth(page_request, auth))
+        elif WINDOW in claims.given:  # A draft holds values that the form cannot carry.
+            response = await self._engine.form(self._request(claims, arrived, path, claims.given))
+            claims = replace(claims, given={})
+        elif GROUP in claims.given or path == CHANGE_EMAIL:
+            response = await self._asked_first(claims, arrived)
         else:
-            answer = await self._engine.form(
-                self._request(who, arrived, path, who.given, RequestSource.FORM), keep=False
+            response = await self._engine.form(
+                self._request(claims, arrived, path, claims.given, RequestSource.FORM), keep=False
             )
-            if who.name and isinstance(answer, Form):  # They filled it in before they got the link.
-                answer = filled_before(answer, who.given, ends=joins(self._engine.specs[who.path]))
-        if is_limited := await self._scope.is_limited(who, session):
-            if path == INBOX and isinstance(answer, Reply):
-                waiting = self._scope.of_inbox(who, answer.blocks)
-                answer = replace(answer, blocks=(Heading(Text("Inbox")), *waiting) if waiting else ())
-            if not who.about or (isinstance(answer, Reply) and not answer.blocks):
+            # The visitor filled in the form before requesting the link.
+            if claims.name and isinstance(response, Form):
+                response = filled_before(response, claims.given, ends=joins(self._engine.specs[claims.path]))
+        if is_restricted := await self._scope.is_limited(claims, session):
+            if path == INBOX and isinstance(response, Reply):
+                items = self._scope.of_inbox(claims, response.blocks)
+                response = replace(response, blocks=(Heading(Text("Inbox")), *items) if items else ())
+            if not claims.about or (isinstance(response, Reply) and not response.blocks):
                 return self._sign_in.link_was_used(arrived)
-        known = session is not None and session.user == who.user and mark not in session.opened
-        headers = self._sessions.begun(_opens(session, mark)) if session and known else None
-        invited = await self._invitation(who, arrived) if self._reads(path) else None
+        is_new_in_session = (
+            session is not None and session.user == claims.user and link_id not in session.opened
+        )
+        headers = self._sessions.begun(_opens(session, link_id)) if session and is_new_in_session else None
+        invitation = await self._invitation(claims, arrived) if self._reads(path) else None
         return await self._screens.page(
-            who,
-            answer,
+            claims,
+            response,
             request,
-            given=who.given,
+            given=claims.given,
             headers=headers,
-            invited=invited,
-            is_limited=is_limited,
-            below=_carried(who, arrived) if isinstance(answer, Reply) else EMPTY_HTML,
+            invited=invitation,
+            is_limited=is_restricted,
+            below=_carried(claims, arrived) if isinstance(response, Reply) else EMPTY_HTML,
         )
 
     async def _post_written(
         self, who: LinkClaims, session: LinkClaims | None, arrived: HttpRequest
     ) -> HttpResponse:
-        """A stranger who wrote something opens the link that proves their address. They have pressed its button
-        already."""
+        """Post the contribution that an unknown visitor submitted, now that their address is confirmed."""
         request = self._request(
             who, arrived, who.path, who.given, RequestSource.FORM, id=f"web link {who.opened}"
         )
         async with self._arriving.of(canonical_mailbox(who.mail)):
-            return await self._greet(request, Posted(who, session, as_sent(who.given)), who, arrived)
+            return await self._greet(request, FormSubmission(who, session, as_sent(who.given)), who, arrived)
 
     async def said(self, arrived: HttpRequest) -> HttpResponse:
-        """What was answered to a form that somebody sent."""
+        """Show the result of a form submission, or redirect to the inbox if it is not available."""
         session = await self._sessions.of(arrived.headers)
-        sent = self._said.read(arrived.path, session.key if session else "")
-        if sent is None and session is not None:  # We may have started again since.
-            sent = await self._said_before(session, arrived)
-        return sent or redirect("/inbox")
+        page = self._said.read(arrived.path, session.key if session else "")
+        if page is None and session is not None:  # The server may have restarted since the submission.
+            page = await self._said_before(session, arrived)
+        return page or redirect("/inbox")
 
     async def _said_before(self, session: LinkClaims, arrived: HttpRequest) -> HttpResponse | None:
-        """The answer that is stored with what was done."""
+        """Render the reply that was stored under the request's idempotency key, if it is this session's."""
         try:
-            known, _ = self._links.read(LinkPurpose.SAID, arrived.path.removeprefix("/said/"))
+            claims, _ = self._links.read(LinkPurpose.SAID, arrived.path.removeprefix("/said/"))
         except (BadSignatureError, LinkExpiredError):
             return None
-        stored = await self._engine.store.read(lambda tx: tx.recall(known.path))
-        if stored is None or known.key != session.key:
+        stored = await self._engine.store.read(lambda tx: tx.recall(claims.path))
+        if stored is None or claims.key != session.key:
             return None
         reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
         request = self._request(session, arrived)
-        call = await self._screens.call(request)
-        return await self._screens.page(session, replace(reply, reader=call.locale), request)
+        ctx = await self._screens.call(request)
+        return await self._screens.page(session, replace(reply, reader=ctx.locale), request)
 
     async def open(self, arrived: HttpRequest) -> HttpResponse:
-        """What a button of the inbox leads to: a list, or a form."""
+        """Show the reply or form of the command at `/ask/…` to a signed-in user."""
         path = arrived.path.removeprefix("/ask/").replace(".", " ")
-        spec, who = self._engine.specs.get(path), await self._sessions.of(arrived.headers)
-        if who is None:
+        signature = self._engine.specs.get(path)
+        claims = await self._sessions.of(arrived.headers)
+        if claims is None:
             return redirect("/inbox")
-        request = self._request(who, arrived, path, arrived.query)
-        if spec is None:
-            here = f"{arrived.path}?{urlencode(arrived.query)}"
-            return (await self._screens.new(who, request, here) if path == NEW else None) or redirect(
-                "/inbox"
-            )
-        if not self._openings.address(Button(spec.command.description, path, (*arrived.query.items(),))):
-            answer = await self._engine.form(replace(request, source=RequestSource.FORM), keep=False)
-        elif spec.command.read_only:
-            answer = await self._answer(request, who)
+        request = self._request(claims, arrived, path, arrived.query)
+        if signature is None:
+            current_path = f"{arrived.path}?{urlencode(arrived.query)}"
+            page = await self._screens.new(claims, request, current_path) if path == NEW else None
+            return page or redirect("/inbox")
+        if not self._openings.address(Button(signature.command.description, path, (*arrived.query.items(),))):
+            response = await self._engine.form(replace(request, source=RequestSource.FORM), keep=False)
+        elif signature.command.read_only:
+            response = await self._answer(request, claims)
         else:
-            answer = await self._engine.form(request, keep=False)
-        if instead := self._openings.instead(path, request.given, answer):
-            return redirect(instead)
-        kept = dict(answer.kept) if isinstance(answer, Form) else None
-        return await self._screens.page(who, answer, request, given=kept)
+            response = await self._engine.form(request, keep=False)
+        if canonical_path := self._openings.instead(path, request.given, response):
+            return redirect(canonical_path)
+        hidden_values = dict(response.kept) if isinstance(response, Form) else None
+        return await self._screens.page(claims, response, request, given=hidden_values)
 
     async def by_id(self, arrived: HttpRequest, group_id: str, short: str) -> HttpResponse | None:
-        """Leads members to the page of a thing, where the id of its group stands in place of an address."""
-        who = await self._sessions.of(arrived.headers)
-        if who is None:
+        """Redirect a member to an entity's page, from a URL that has the group's id instead of its address.
+
+        Returns:
+            The redirect, or None if the user is not a member or the entity has no page.
+        """
+        claims = await self._sessions.of(arrived.headers)
+        if claims is None:
             return redirect("/inbox")
-        request = self._request(who, arrived, given={GROUP: group_id})
+        request = self._request(claims, arrived, given={GROUP: group_id})
 
-        def look(tx: T) -> FoundPage | None:
-            call = self._engine.make_context(tx, request, request.given)
-            return find_page(call, short) if call.membership_or_none else None
+        def load(tx: T) -> FoundPage | None:
+            ctx = self._engine.make_context(tx, request, request.given)
+            return find_page(ctx, short) if ctx.membership_or_none else None
 
-        found = await self._engine.store.read(look)
-        return found and redirect(f"/ask/{found.path.replace(' ', '.')}?{urlencode(found.given)}")
+        page = await self._engine.store.read(load)
+        return page and redirect(f"/ask/{page.path.replace(' ', '.')}?{urlencode(page.given)}")
 
     async def ask(self, arrived: HttpRequest, place: str, below: str) -> HttpResponse | None:
-        """**New**, or the form of a command, `below` the group with the address `place`. The query fills it in. People
-        who are not signed in say who they are, if the command is for everybody. None: they have no such page."""
+        """Show a group's "New" page, or a command's form prefilled from the query string.
+
+        If the command is open to anyone, a visitor who is not signed in is also asked to identify themselves.
+
+        Returns:
+            The page, or None if it does not exist for this visitor.
+        """
         path = below.removeprefix("ask/").replace(".", " ")
-        spec, who = self._engine.specs.get(path), await self._sessions.of(arrived.headers)
-        who = replace(who or LinkClaims(""), place=place)
+        signature = self._engine.specs.get(path)
+        claims = await self._sessions.of(arrived.headers)
+        claims = replace(claims or LinkClaims(""), place=place)
         if below == NEW:
-            return await self._screens.new(who, self._request(who, arrived), arrived.path)
-        if spec is None or spec.command.read_only:
+            return await self._screens.new(claims, self._request(claims, arrived), arrived.path)
+        if signature is None or signature.command.read_only:
             return None
-        request = self._request(who, arrived, path, arrived.query, RequestSource.FORM)
-        call = await self._screens.call(request)
-        since = call.group_or_none.public_from if call.group_or_none else None
-        if call.membership_or_none is None and (since is None or since > call.now):
+        request = self._request(claims, arrived, path, arrived.query, RequestSource.FORM)
+        ctx = await self._screens.call(request)
+        public_from = ctx.group_or_none.public_from if ctx.group_or_none else None
+        if ctx.membership_or_none is None and (public_from is None or public_from > ctx.now):
             return None
-        if not who.user and not for_strangers(spec):
+        if not claims.user and not for_strangers(signature):
             return self._sign_in.page(
-                arrived, Text("This page is for members of {group}", group=call.group.name), status=403
+                arrived, Text("This page is for members of {group}", group=ctx.group.name), status=403
             )
-        if not who.user and not self._sign_in.works:
-            names = await self._engine.store.read(lambda tx: tx.in_role(call.group.id, Role.COORDINATOR))
+        if not claims.user and not self._sign_in.works:
+            names = await self._engine.store.read(lambda tx: tx.in_role(ctx.group.id, Role.COORDINATOR))
             advice = Text("{names} can let you in.", names=join_and(*names))
-            return self._sign_in.page(arrived, Text("Join {group}", group=call.group.name), advice)
-        return await self._screens.page(who, await self._form(who, request), request, given=arrived.query)
+            return self._sign_in.page(arrived, Text("Join {group}", group=ctx.group.name), advice)
+        return await self._screens.page(
+            claims, await self._form(claims, request), request, given=arrived.query
+        )
 
     async def form_on_page(self, arrived: HttpRequest, place: str, button: Button) -> Html:
-        """The same without its title, amid the page of a thing. Nothing where they would be refused."""
-        who = replace(await self._sessions.of(arrived.headers) or LinkClaims(""), place=place)
-        request = self._request(who, arrived, button.path, dict(button.values), RequestSource.FORM)
-        form = await self._form(who, request)
+        """Render a button's form without its title, or empty HTML if the visitor may not use it."""
+        claims = replace(await self._sessions.of(arrived.headers) or LinkClaims(""), place=place)
+        request = self._request(claims, arrived, button.path, dict(button.values), RequestSource.FORM)
+        form = await self._form(claims, request)
         if not isinstance(form, Form):
             return EMPTY_HTML
         return self._screens.form(
-            form, await self._screens.guest(who, request), request.given, has_title=False
+            form, await self._screens.guest(claims, request), request.given, has_title=False
         )
 
     async def _form(self, who: LinkClaims, request: Request) -> Response:
-        answer = await self._engine.form(request, keep=False)
-        if not who.user and isinstance(answer, Form):
-            return _asks_who(answer, self._engine.specs[request.path])
-        return answer
+        response = await self._engine.form(request, keep=False)
+        if not who.user and isinstance(response, Form):
+            return _asks_who(response, self._engine.specs[request.path])
+        return response
 
-    # Doing
+    # POST handlers
 
     async def do(self, arrived: HttpRequest) -> HttpResponse:
-        """A button was pressed or a form sent, on any page."""
+        """Authenticate and execute a button click or form submission from any page."""
         try:
-            posted = await self._sessions.posted(arrived)
-            who = posted.page
-            if posted.one(GO):
-                return await self._go(posted, arrived)
-            request = parse_submission(posted.fields, self._request(who, arrived, id=self._id(posted)))
-        except LinkExpiredError as ended:
-            return await self._too_old(ended.was, arrived)
+            submission = await self._sessions.posted(arrived)
+            claims = submission.page
+            if submission.one(GO):
+                return await self._go(submission, arrived)
+            request = parse_submission(
+                submission.fields, self._request(claims, arrived, id=self._id(submission))
+            )
+        except LinkExpiredError as error:
+            return await self._too_old(error.was, arrived)
         except TooLong:
             return self._too_long(arrived, Text("Your text is too long."))
         except (BadSignatureError, ValueError):
             return self._sign_in.page(arrived, Text("Get your link"), status=403, below=_written(arrived))
-        if not who.user:
-            return await self._introduce(request, who, arrived)
-        if not who.name:
-            return await self._do(request, posted, who, arrived)
-        async with self._arriving.of(canonical_mailbox(who.mail)):
-            return await self._greet(request, posted, who, arrived)
+        if not claims.user:
+            return await self._introduce(request, claims, arrived)
+        if not claims.name:
+            return await self._do(request, submission, claims, arrived)
+        async with self._arriving.of(canonical_mailbox(claims.mail)):
+            return await self._greet(request, submission, claims, arrived)
 
-    async def _go(self, posted: Posted, arrived: HttpRequest) -> HttpResponse:
-        """Somebody who came by a link wants to read another page. Raises BadSignatureError for what no page
-        of ours sends."""
-        who, to = posted.page, posted.one(GO)
-        if not who.user or who.name or not _LOCAL.fullmatch(to):
+    async def _go(self, posted: FormSubmission, arrived: HttpRequest) -> HttpResponse:
+        """Start a session for a user who arrived by link, and redirect to the page that they chose.
+
+        Raises:
+            BadSignatureError: The target is not a local path, or the user is unknown.
+        """
+        claims, target = posted.page, posted.one(GO)
+        if not claims.user or claims.name or not _LOCAL.fullmatch(target):
             raise BadSignatureError
-        if await self._scope.is_limited(who, posted.session):
+        if await self._scope.is_limited(claims, posted.session):
             return self._sign_in.link_was_used(arrived)
-        session = await self._get_session(posted, who, is_limited=False)
-        await self._scope.use(who)
-        return redirect(to, headers=self._sessions.begun(session))
+        session = await self._get_session(posted, claims, is_limited=False)
+        await self._scope.use(claims)
+        return redirect(target, headers=self._sessions.begun(session))
 
     async def _too_old(self, page: LinkClaims, arrived: HttpRequest) -> HttpResponse:
-        """A page was open for more than a day. Nothing is done, and nothing that was typed is lost."""
+        """Respond to a submission from an expired page, executing nothing and keeping the entered text."""
         title, session = Text("This page is too old"), await self._sessions.of(arrived.headers)
-        who = replace(session or LinkClaims(""), place=page.place)
+        claims = replace(session or LinkClaims(""), place=page.place)
         with suppress(BadSignatureError, ValueError):
-            request = parse_submission(fields_of(arrived), self._request(who, arrived))
-            if request.source is RequestSource.FORM and not request.draft and who.user == page.user:
-                late = FieldError("", Text("This page was open for a long time. Please send it again."))
-                return await self._asks_again(request, who, late)
+            request = parse_submission(fields_of(arrived), self._request(claims, arrived))
+            if request.source is RequestSource.FORM and not request.draft and claims.user == page.user:
+                expiry_error = FieldError(
+                    "", Text("This page was open for a long time. Please send it again.")
+                )
+                return await self._asks_again(request, claims, expiry_error)
         if session is None or session.user != page.user:
             return self._sign_in.page(arrived, title, status=403, below=_written(arrived))
-        request = self._request(who, arrived)
+        request = self._request(claims, arrived)
         advice = Paragraph(Text("Nothing was changed. Go back, load the page again, and press once more."))
         reply = Reply(
             (Heading(title), advice), ErrorCode.NOT_ALLOWED, reader=(await self._screens.call(request)).locale
         )
-        return await self._screens.page(who, reply, request, below=_written(arrived))
+        return await self._screens.page(claims, reply, request, below=_written(arrived))
 
     async def _greet(
-        self, request: Request, posted: Posted, who: LinkClaims, arrived: HttpRequest
+        self, request: Request, posted: FormSubmission, who: LinkClaims, arrived: HttpRequest
     ) -> HttpResponse:
-        """Somebody followed the link that proves their address. One mailbox is one person, with one vote. At some
-        providers another address is somebody else's mailbox, so only the one that we know opens the account."""
-        known = await self._sign_in.in_mailbox(who.mail)
-        crowd, spec = network(arrived.address), self._engine.specs.get(request.path)
-        if crowd and spec is not None and not joins(spec):
-            if self._newcomers.holds(f"{crowd} {request.path}"):
+        """Execute the request of a visitor who has just confirmed their email address.
+
+        One mailbox is one person, with one vote. At some providers a variant of an address belongs to
+        someone else, so only the exact known address opens an existing account. For a variant, a new link
+        is sent to the known address.
+        """
+        accounts = await self._sign_in.in_mailbox(who.mail)
+        client_network = network(arrived.address)
+        signature = self._engine.specs.get(request.path)
+        if client_network and signature is not None and not joins(signature):
+            if self._newcomers.holds(f"{client_network} {request.path}"):
                 title = Text("Very many people wrote from your network today. Try again tomorrow.")
                 return self._sign_in.page(arrived, title, status=429)
-            self._newcomers.count(f"{crowd} {request.path}")
-        same = next((each for each, mail in known.items() if mail.casefold() == who.mail.casefold()), None)
-        if known and same is None:
-            again = LinkClaims(generate_key(), request.path, request.given, who.place, name=who.name)
-            return await self._sign_in.invite(next(iter(known.values())), again, arrived)
-        if same is not None:
-            who = replace(who, user=same.user)
+            self._newcomers.count(f"{client_network} {request.path}")
+        same_account = next(
+            (account for account, address in accounts.items() if address.casefold() == who.mail.casefold()),
+            None,
+        )
+        if accounts and same_account is None:
+            link_claims = LinkClaims(generate_key(), request.path, request.given, who.place, name=who.name)
+            return await self._sign_in.invite(next(iter(accounts.values())), link_claims, arrived)
+        if same_account is not None:
+            who = replace(who, user=same_account.user)
         return await self._do(replace(request, actor=who.account), posted, who, arrived)
 
     async def _do(
-        self, request: Request, posted: Posted, who: LinkClaims, arrived: HttpRequest
+        self, request: Request, posted: FormSubmission, who: LinkClaims, arrived: HttpRequest
     ) -> HttpResponse:
-        is_limited = await self._scope.is_limited(who, posted.session)
-        if is_limited and not await self._scope.allows(who, request):
+        """Execute a submission within its link's scope, update the session, and redirect to the result."""
+        is_restricted = await self._scope.is_limited(who, posted.session)
+        if is_restricted and not await self._scope.allows(who, request):
             return self._sign_in.link_was_used(arrived)
-        session = await self._get_session(posted, who, is_limited=is_limited)
-        request = _with_auth(request, AuthLevel.LINK if is_limited else session.auth)
+        session = await self._get_session(posted, who, is_limited=is_restricted)
+        request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth)
         if not who.name:
             await self._scope.use(who)
-        meant = await self._scope.meant(request) or request
-        answer = await self._answer(request, who)
-        is_done = isinstance(answer, Reply) and answer.accepted and not self._reads(request.path)
-        if who.name and not is_done:  # They are nobody's account before we keep their address.
-            return await self._screens.page(who, answer, meant, below=_lost(answer, posted))
+        resolved = await self._scope.meant(request) or request
+        response = await self._answer(request, who)
+        has_changed = isinstance(response, Reply) and response.accepted and not self._reads(request.path)
+        if who.name and not has_changed:  # A newcomer gets no session until their email address is stored.
+            return await self._screens.page(who, response, resolved, below=_lost(response, posted))
         if who.name:
             await self._scope.use(who)
-        about: Html | Markup = EMPTY_HTML
-        below: Html | Markup = _lost(answer, posted)
-        if isinstance(answer, Reply) and is_done:
-            about = await self._screens.about(who, meant, answer)
-            if who.name and who.mail and not is_limited:
+        subject_link: Html | Markup = EMPTY_HTML
+        footer: Html | Markup = _lost(response, posted)
+        if isinstance(response, Reply) and has_changed:
+            subject_link = await self._screens.about(who, resolved, response)
+            if who.name and who.mail and not is_restricted:
                 if not await self._sign_in.address_of(who):
                     await self._vault.put(ADDRESSES, str(who.account), who.mail)
                 self._links.together.note(str(who.account), network(arrived.address))
-            if session.is_unreported and not answer.is_farewell:
-                done = answer.brief or first_line(answer.instead or answer.blocks)
+            if session.is_unreported and not response.is_farewell:
+                summary = response.brief or first_line(response.instead or response.blocks)
                 if request.path != CHANGE_EMAIL:  # That command notifies the previous address.
-                    self._sign_in.later(self._sign_in.confirm(who, done, answer.reader, request))
+                    self._sign_in.later(self._sign_in.confirm(who, summary, response.reader, request))
                 session = replace(session, is_unreported=False)
-            below = EMPTY_HTML if is_limited else await self._screens.more(who, request, answer)
-        headers = {} if is_limited or session == posted.session else self._sessions.begun(session)
-        who = who if is_limited else LinkClaims(who.user, place=who.place)
-        sent = await self._screens.page(
-            who, answer, meant, about=about, below=below, headers=headers, is_limited=is_limited
+            footer = EMPTY_HTML if is_restricted else await self._screens.more(who, request, response)
+        headers = {} if is_restricted or session == posted.session else self._sessions.begun(session)
+        who = who if is_restricted else LinkClaims(who.user, place=who.place)
+        page = await self._screens.page(
+            who,
+            response,
+            resolved,
+            about=subject_link,
+            below=footer,
+            headers=headers,
+            is_limited=is_restricted,
         )
-        address = self._links.sign(LinkPurpose.SAID, LinkClaims("", request.id, key=session.key))
-        instead = "" if is_limited or is_done else self._openings.instead(meant.path, meant.given, answer)
-        return self._said.keep(address, session.key, sent, instead)
+        flash_key = self._links.sign(LinkPurpose.SAID, LinkClaims("", request.id, key=session.key))
+        canonical_path = (
+            ""
+            if is_restricted or has_changed
+            else self._openings.instead(resolved.path, resolved.given, response)
+        )
+        return self._said.keep(flash_key, session.key, page, canonical_path)
 
-    async def _get_session(self, posted: Posted, who: LinkClaims, *, is_limited: bool) -> LinkClaims:
+    async def _get_session(self, posted: FormSubmission, who: LinkClaims, *, is_limited: bool) -> LinkClaims:
         """Return the browser's session, or a new one. A sign-in link verifies it, unless another page has used it."""
         session = posted.session
         if session is None or session.user != who.user:
@@ -458,48 +547,50 @@ class PrivatePages(Generic[T]):
         return replace(_opens(session, who.opened), key=session.key or generate_key())
 
     async def one_click(self, arrived: HttpRequest) -> HttpResponse:
-        """A mail program does what a link says, without its page: it ends our e-mails."""
+        """Execute a restricted link's command without showing a page, for one-click unsubscribe (RFC 8058)."""
         try:
-            who, _ = await self._sessions.read(LinkPurpose.LINK, arrived.path.removeprefix("/in/"))
+            claims, _ = await self._sessions.read(LinkPurpose.LINK, arrived.path.removeprefix("/in/"))
         except (BadSignatureError, LinkExpiredError):
             return HttpResponse(404)
-        if who.is_limited:
-            door = RequestSource.PRESS if GROUP in who.given else RequestSource.FORM
+        if claims.is_limited:
+            source = RequestSource.PRESS if GROUP in claims.given else RequestSource.FORM
             await self._engine.handle(
-                self._request(who, arrived, who.path, who.given, door, id=generate_key())
+                self._request(claims, arrived, claims.path, claims.given, source, id=generate_key())
             )
         return HttpResponse(200)
 
-    # Steps
+    # Helpers
 
     async def _asked_first(self, who: LinkClaims, arrived: HttpRequest) -> Reply:
-        """A page with the button for which a link was sent."""
-        call, command = (
-            await self._screens.call(self._request(who, arrived)),
-            self._engine.specs[who.path].command,
-        )
+        """Build a reply with the button that runs a link's command."""
+        ctx = await self._screens.call(self._request(who, arrived))
+        command = self._engine.specs[who.path].command
         address = (Paragraph(verbatim(who.mail)),) if who.path == CHANGE_EMAIL else ()
-        press = Button(command.title or command.description, who.path, tuple(who.given.items()))
-        return Reply((Heading(command.description), *address, ButtonRow((press,))), reader=call.locale)
+        button = Button(command.title or command.description, who.path, tuple(who.given.items()))
+        return Reply((Heading(command.description), *address, ButtonRow((button,))), reader=ctx.locale)
 
     async def _invitation(self, who: LinkClaims, arrived: HttpRequest) -> Reply | None:
-        """Who invited them, where they have done nothing yet in the group to which a link leads."""
+        """Return the invitation to the link's group, if the user has not been active there yet."""
         if GROUP not in who.given:
             return None
-        given = {GROUP: who.given[GROUP]}
-        answer = await self._engine.handle(self._request(who, arrived, INVITATION, given, RequestSource.PAGE))
-        return answer if isinstance(answer, Reply) and answer.accepted and answer.blocks else None
+        arguments = {GROUP: who.given[GROUP]}
+        response = await self._engine.handle(
+            self._request(who, arrived, INVITATION, arguments, RequestSource.PAGE)
+        )
+        return response if isinstance(response, Reply) and response.accepted and response.blocks else None
 
     async def _was_for(self, who: LinkClaims) -> LazyText | None:
-        """What an old link was for, and what came of it, if everybody may read that."""
-        where = ChannelRef.private(who.account)
-        request = Request("", SystemActor.PUBLIC, where, RequestSource.PAGE, path=who.path, given=who.given)
-        answer = await self._engine.handle(request) if who.path and self._reads(who.path) else None
-        if not isinstance(answer, Reply) or not answer.accepted:
+        """Return the title and status of an expired link's entity, if they are public."""
+        channel = ChannelRef.private(who.account)
+        request = Request("", SystemActor.PUBLIC, channel, RequestSource.PAGE, path=who.path, given=who.given)
+        response = await self._engine.handle(request) if who.path and self._reads(who.path) else None
+        if not isinstance(response, Reply) or not response.accepted:
             return None
-        states = [block.line for block in answer.blocks if isinstance(block, StatusLine)]
+        statuses = [block.line for block in response.blocks if isinstance(block, StatusLine)]
         return Text(
-            "{what} {state}", what=Bold(first_line(answer.blocks)), state=states[0] if states else Text("")
+            "{what} {state}",
+            what=Bold(first_line(response.blocks)),
+            state=statuses[0] if statuses else Text(""),
         )
 
     def _request(
@@ -511,89 +602,99 @@ class PrivatePages(Generic[T]):
         door: RequestSource = RequestSource.PRESS,
         id: str = "",
     ) -> Request:
-        where = ChannelRef(WEB_PLATFORM, "", who.place) if who.place else ChannelRef.private(who.account)
-        known = PlatformInfo(
+        channel = ChannelRef(WEB_PLATFORM, "", who.place) if who.place else ChannelRef.private(who.account)
+        info = PlatformInfo(
             name=who.name,
             mail=who.mail,
             locale=locale_of(arrived.headers),
             may_start=who.starts,
             auth=who.auth,
         )
-        return Request(id, who.account, where, door, path=path, given=given or {}, known=known)
+        return Request(id, who.account, channel, door, path=path, given=given or {}, known=info)
 
-    def _id(self, posted: Posted) -> str:
-        """The same for what is sent twice. Yes, then No, then Yes from one page are three things."""
+    def _id(self, posted: FormSubmission) -> str:
+        """Return an id that is the same for a repeated submission.
+
+        Submitting Yes, No and Yes again from one page gives three different ids.
+        """
         digest = sha256(repr(posted.fields).encode()).hexdigest()[:16]
-        last, number = self._sent.get(posted.page.key, ("", 0))
-        number += digest != last
+        last_digest, number = self._sent.get(posted.page.key, ("", 0))
+        number += digest != last_digest
         self._sent[posted.page.key] = digest, number
         if len(self._sent) > _REMEMBERED:
             self._sent.popitem(last=False)
         return f"web {posted.page.key} {number} {digest}"
 
     def _reads(self, path: str) -> bool:
-        spec = self._engine.specs.get(path)
-        return path != YES if spec is None else spec.command.read_only
+        signature = self._engine.specs.get(path)
+        return path != YES if signature is None else signature.command.read_only
 
     def _has_page(self, path: str) -> bool:
-        """Whether it shows one thing on a page."""
-        spec = self._engine.specs.get(path)
-        return spec is not None and any(page.endswith("-") for page in spec.command.list_pages())
+        signature = self._engine.specs.get(path)
+        return signature is not None and any(page.endswith("-") for page in signature.command.list_pages())
 
     async def _introduce(self, request: Request, who: LinkClaims, arrived: HttpRequest) -> HttpResponse:
-        """Somebody whom we do not know: a link that proves their address goes on with what they want."""
-        given = dict(request.given)
-        name, mail = (given.pop(field.name, "").strip() for field in _WHO_ARE_YOU)
-        spec = self._engine.specs.get(request.path)
-        if spec is None or not for_strangers(spec) or not name or not who.place:
+        """Email an unknown visitor a link that confirms their address and continues their request."""
+        arguments = dict(request.given)
+        name, address = (arguments.pop(field.name, "").strip() for field in _WHO_ARE_YOU)
+        signature = self._engine.specs.get(request.path)
+        if signature is None or not for_strangers(signature) or not name or not who.place:
             return self._sign_in.page(arrived, Text("Get your link"), status=403)
 
-        async def again(why: LazyText, field: str = "own_mail") -> HttpResponse:
-            return await self._asks_again(request, who, FieldError(field, why))
+        async def show_error(message: LazyText, field: str = "own_mail") -> HttpResponse:
+            return await self._asks_again(request, who, FieldError(field, message))
 
-        if sum(map(len, given.values())) > _CARRIED:
-            return replace(await again(Text("Your text is too long: 4,000 characters fit."), ""), status=413)
-        new = LinkClaims(self._sessions.key_of(arrived), request.path, given, who.place, name=name[:80])
-        sent = await self._sign_in.invite(mail, new, arrived, again=again)
-        if joins(spec) or sent.status != 200:
-            return sent
-        return replace(sent, headers=self._sessions.wrote(new))
+        if sum(map(len, arguments.values())) > _CARRIED:
+            return replace(
+                await show_error(Text("Your text is too long: 4,000 characters fit."), ""), status=413
+            )
+        link_claims = LinkClaims(
+            self._sessions.key_of(arrived), request.path, arguments, who.place, name=name[:80]
+        )
+        page = await self._sign_in.invite(address, link_claims, arrived, again=show_error)
+        if joins(signature) or page.status != 200:
+            return page
+        return replace(page, headers=self._sessions.wrote(link_claims))
 
     async def _asks_again(self, request: Request, who: LinkClaims, fault: FieldError) -> HttpResponse:
-        """The form that somebody sent, with all that they wrote."""
-        own = {field.name for field in _WHO_ARE_YOU}
-        given = {name: value for name, value in request.given.items() if name not in own}
-        form = await self._form(who, replace(request, given=given))
+        """Show a submitted form again, with its values and an error."""
+        identity_names = {field.name for field in _WHO_ARE_YOU}
+        arguments = {name: value for name, value in request.given.items() if name not in identity_names}
+        form = await self._form(who, replace(request, given=arguments))
         if isinstance(form, Form):
             form = with_errors(form.filled(request.given), (fault,))
-        return await self._screens.page(who, form, request, given=given)
+        return await self._screens.page(who, form, request, given=arguments)
 
     def _too_long(self, arrived: HttpRequest, title: Text) -> HttpResponse:
-        reader = negotiate_locale(arrived.headers)
-        main = Renderer(reader=reader).page((Heading(title), Paragraph(Text("Go back, and shorten it."))))
-        return self._frame.private(main, reader, title, status=413)
+        locale = negotiate_locale(arrived.headers)
+        main = Renderer(reader=locale).page((Heading(title), Paragraph(Text("Go back, and shorten it."))))
+        return self._frame.private(main, locale, title, status=413)
 
     async def _answer(self, request: Request, who: LinkClaims) -> Response:
-        """The engine's answer. A form that is not complete comes back with its faults."""
-        reads = self._reads(request.path)
-        if reads:
+        """Pass a request to the engine. An invalid or incomplete form is returned with its errors."""
+        is_read_only = self._reads(request.path)
+        if is_read_only:
             request = replace(request, known=replace(request.known, mail=await self._sign_in.address_of(who)))
             if request.source is RequestSource.PRESS and self._has_page(request.path):
                 request = replace(request, source=RequestSource.PAGE, channel=ChannelRef.private(who.account))
-        opens = request.source is RequestSource.SHORTCUT and not reads
-        answer = await (self._engine.form(request) if opens else self._engine.handle(request))
-        if isinstance(answer, Reply) and answer.faults:
-            return await self._mended(answer, request)
-        if isinstance(answer, Form) and request.source is RequestSource.FORM and answer.path == request.path:
-            return answer.map_fields(_needed)
-        return answer
+        opens_form = request.source is RequestSource.SHORTCUT and not is_read_only
+        response = await (self._engine.form(request) if opens_form else self._engine.handle(request))
+        if isinstance(response, Reply) and response.faults:
+            return await self._mended(response, request)
+        if (
+            isinstance(response, Form)
+            and request.source is RequestSource.FORM
+            and response.path == request.path
+        ):
+            return response.map_fields(_needed)
+        return response
 
     async def _mended(self, refused: Reply, request: Request) -> Response:
-        """The form comes back with all that was typed, and the faults at their fields."""
+        """Turn a reply with field errors into the form, with its values and errors."""
         edit = next((button for button in list_buttons(refused.blocks) if button.path == EDIT), None)
         if edit is None:
             return refused
-        again = replace(
+        edit_request = replace(
             request,
             id=generate_key(),
             source=RequestSource.PRESS,
@@ -601,7 +702,7 @@ class PrivatePages(Generic[T]):
             given=dict(edit.values),
             draft="",
         )
-        form = await self._engine.handle(again)
+        form = await self._engine.handle(edit_request)
         if not isinstance(form, Form):
             return refused
         return with_errors(form, refused.faults)
@@ -612,7 +713,7 @@ def _with_auth(request: Request, auth: AuthLevel) -> Request:
 
 
 def _written(arrived: HttpRequest) -> Html:
-    """What stood in a form that we cannot take."""
+    """Render the text of a rejected submission, so that the user can copy it."""
     try:
         return what_was_written(fields_of(arrived), Renderer(reader=negotiate_locale(arrived.headers)))
     except BadSignatureError:
@@ -620,31 +721,30 @@ def _written(arrived: HttpRequest) -> Html:
 
 
 def _carried(link: LinkClaims, arrived: HttpRequest) -> Html:
-    """The same for what a stranger wrote before they got their link."""
-    written = as_sent(link.given) if link.name else ()
-    return what_was_written(written, Renderer(reader=negotiate_locale(arrived.headers)))
+    """Render the text that an unknown visitor's link carries, so that they can copy it."""
+    fields = as_sent(link.given) if link.name else ()
+    return what_was_written(fields, Renderer(reader=negotiate_locale(arrived.headers)))
 
 
-def _lost(answer: Response, posted: Posted) -> Html:
-    """The same where the form was refused, and does not come back."""
+def _lost(answer: Response, posted: FormSubmission) -> Html:
+    """Render the submitted text if the command failed and its form is not shown again."""
     if isinstance(answer, Form) or answer.why in (None, ErrorCode.INCOMPLETE):
         return EMPTY_HTML
     return what_was_written(posted.fields, Renderer(reader=answer.reader))
 
 
 def _asks_who(form: Form, spec: CommandSignature) -> Form:
-    """Asks somebody whom we do not know who they are, too."""
-    asked = _WHO_ARE_YOU if joins(spec) else [replace(field, hint=None) for field in _WHO_ARE_YOU]
-    return replace(form, fields=(*asked, *form.fields))
+    identity_fields = _WHO_ARE_YOU if joins(spec) else [replace(field, hint=None) for field in _WHO_ARE_YOU]
+    return replace(form, fields=(*identity_fields, *form.fields))
 
 
 def _opens(session: LinkClaims, marks: str) -> LinkClaims:
-    """The session in which a link was opened. A cookie has no room for more than the last ones."""
-    opened = dict.fromkeys((*session.opened.split(), *marks.split()))
-    return replace(session, opened=" ".join([*opened][-_OPENED:]))
+    """Add opened links to a session, keeping only as many as fit in a cookie."""
+    all_ids = dict.fromkeys((*session.opened.split(), *marks.split()))
+    return replace(session, opened=" ".join([*all_ids][-_OPENED:]))
 
 
 def _needed(field: FormField) -> FormField:
-    """A field that was left empty, on a form that comes back."""
-    empty = field.required and not field.value and field.fault is None
-    return replace(field, fault=Text("Please fill this in.")) if empty else field
+    """Add an error to a required field that was left empty."""
+    is_missing = field.required and not field.value and field.fault is None
+    return replace(field, fault=Text("Please fill this in.")) if is_missing else field

@@ -1,4 +1,4 @@
-"""Draws an answer or a form for one person, below the head of the group that it is about."""
+"""Rendering of replies and forms as personal pages, with the navigation of their group."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ from bot.parse.values import uses_keys
 from bot.ports import T
 
 GO: Final = "go"
-"""The name of a button that signs in who came by a link, and then leads to a page."""
+"""The name of the button that signs in a user who arrived by link, and then opens another page."""
 _STATUS: Final = {
     None: 200,
     ErrorCode.INCOMPLETE: 200,
@@ -61,9 +61,9 @@ _STATUS: Final = {
     ErrorCode.FAULT: 500,
     ErrorCode.BUSY: 503,
 }
-"""What else is refused is a conflict: 409."""
+"""All other command errors get status 409."""
 _IN_SIGHT: Final = 12
-"""Choices that stand below each other; more are a menu."""
+"""Fields with more choices remain drop-down menus."""
 _OPENS: Final = Markup('<form id="{opens}" method="post" action="/do">{hidden}</form>\n')
 _ABOVE: Final = Markup("""<div class="who" role="region" aria-label="{you}"><p>{who}</p>
 <details><summary>{not_you}</summary>{close}</details></div>
@@ -76,71 +76,75 @@ _MORE: Final = Markup('\n<h2>{more}</h2>\n<p><a href="/inbox">{open}</a></p>')
 _OWN_LINK: Final = re.compile(
     rb'<a(?: class="([a-z]+)")? href="(/(?!in"|in/|convenor|help)[^"]+)"[^>]*>(.*?)</a>'
 )
-"""A link to a page that may need a session. What people typed has no tags and no quotes left."""
+"""Matches a link to a page that may need a session. User input cannot match, because it is escaped."""
 
 
 @frozen
 class Screens(Generic[T]):
+    """A renderer of engine responses as pages for one user."""
+
     engine: Engine[T]
     links: LinkSigner
     frame: PageLayout
 
     async def call(self, request: Request) -> CommandContext[T]:
-        """Who somebody is, and in which group."""
+        """Load the command context of a request, which identifies its user and group."""
         return await self.engine.store.read(lambda tx: self.engine.make_context(tx, request, request.given))
 
     async def guest(self, who: LinkClaims, request: Request) -> Guest:
-        """Somebody on a page about the group of `request`."""
+        """Build the viewer for a page about the request's group, with a new form token."""
 
-        def look(tx: T) -> tuple[CommandContext[T], Navigation]:
+        def load(tx: T) -> tuple[CommandContext[T], Navigation]:
             ctx = self.engine.make_context(tx, request, request.given)
             return ctx, own_head(self.engine.specs, ctx)
 
-        ctx, place = await self.engine.store.read(look)
-        mark, name = hidden_inputs(once=self.links.page(who)), ctx.person.name or who.name
-        calendar = self.links.sign(LinkPurpose.CALENDAR, LinkClaims(who.user, place=who.place))
-        above = _OPENS.format(opens=OPENS, hidden=mark)
-        if who.by_link and name:  # It may be somebody else's.
-            say = _say(ctx.locale)
-            above += _ABOVE.format(
-                you=say(Text("You")),
-                who=say(Text("You are here as {name}.", name=Bold(name))),
-                not_you=say(Text("Not you?")),
-                close=say(Text("Close this page, and delete the e-mail if it came to you by mistake.")),
+        ctx, navigation = await self.engine.store.read(load)
+        token_input = hidden_inputs(once=self.links.page(who))
+        name = ctx.person.name or who.name
+        calendar_token = self.links.sign(LinkPurpose.CALENDAR, LinkClaims(who.user, place=who.place))
+        banner = _OPENS.format(opens=OPENS, hidden=token_input)
+        if who.by_link and name:  # The link may have been forwarded.
+            render = _say(ctx.locale)
+            banner += _ABOVE.format(
+                you=render(Text("You")),
+                who=render(Text("You are here as {name}.", name=Bold(name))),
+                not_you=render(Text("Not you?")),
+                close=render(Text("Close this page, and delete the e-mail if it came to you by mistake.")),
             )
         if not who.user or who.name:
-            place = replace(place, me=("/in", Text("Sign in")))
+            navigation = replace(navigation, me=("/in", Text("Sign in")))
         return Guest(
             who.account,
-            mark,
-            above,
-            calendar,
-            place,
+            token_input,
+            banner,
+            calendar_token,
+            navigation,
             is_member=ctx.membership_or_none is not None,
             auth=who.auth,
         )
 
     async def new(self, who: LinkClaims, request: Request, here: str) -> HttpResponse | None:
-        """What they can begin in the group. None: nothing."""
+        """Render the group's "New" page, or return None if the user cannot create anything there."""
 
-        def look(tx: T) -> tuple[UserLocale, LazyText, Markup] | None:
+        def load(tx: T) -> tuple[UserLocale, LazyText, Markup] | None:
             ctx = self.engine.make_context(tx, request, request.given)
             return (ctx.locale, *new_page(ctx)) if ctx.membership_or_none and to_begin(ctx) else None
 
-        if (found := await self.engine.store.read(look)) is None:
+        if (page := await self.engine.store.read(load)) is None:
             return None
-        (reader, title, main), guest = found, await self.guest(who, request)
-        return self.frame.private(main, reader, title, place=replace(guest.place or Navigation(), here=here))
+        (locale, title, main), viewer = page, await self.guest(who, request)
+        return self.frame.private(main, locale, title, place=replace(viewer.place or Navigation(), here=here))
 
     def form(
         self, form: Form, guest: Guest, given: Mapping[str, str] | None, *, has_title: bool = True
     ) -> Html:
-        """What is `given`, and has no field, comes back with it."""
+        """Render a form for a viewer. Arguments that have no field become hidden inputs."""
         form = form.map_fields(_opened)
         names = {name for field in form.fields for name in list_field_params(field.name)}
-        kept = {f"f-{name}": value for name, value in (given or {}).items() if name not in names}
-        marks, typed = Html(guest.hidden + hidden_inputs(**kept)), TypedLines(self.engine, form.path).read
-        renderer = Renderer(reader=form.reader, hidden=marks, typed=typed)
+        hidden_values = {f"f-{name}": value for name, value in (given or {}).items() if name not in names}
+        hidden = Html(guest.hidden + hidden_inputs(**hidden_values))
+        resolve_command = TypedLines(self.engine, form.path).read
+        renderer = Renderer(reader=form.reader, hidden=hidden, typed=resolve_command)
         return render_form(form, renderer, level=int(has_title))
 
     async def page(
@@ -157,106 +161,133 @@ class Screens(Generic[T]):
         invited: Reply | None = None,
         is_limited: bool = False,
     ) -> HttpResponse:
-        """`request` names the group. `invited` says who they are, and who invited them. `is_limited`: their link
-        opens only what it is about."""
-        guest, openings = await self.guest(who, request), LinkButtons(self.engine)
+        """Render a reply or form as a whole page, with the HTTP status that matches its outcome.
+
+        Args:
+            claims: The user, and how they were authenticated.
+            response: The engine's reply or form.
+            request: The request that identifies the group.
+            arguments: Values that the form must submit again.
+            subject_link: HTML above the content.
+            sidebar: HTML beside the content.
+            footer: HTML below the content.
+            headers: Further response headers.
+            invitation: A reply that says who invited the user. It replaces `subject_link`.
+            is_restricted: Whether the link is restricted to its scope, which hides the group's navigation.
+        """
+        viewer, link_buttons = await self.guest(who, request), LinkButtons(self.engine)
         address = answer.address if isinstance(answer, Reply) and not is_limited else ""
         renderer = Renderer(
             reader=answer.reader,
             at=f"/{address}" if address else "",
-            hidden=guest.hidden,
+            hidden=viewer.hidden,
             here=answer.entry.id if isinstance(answer, Reply) and answer.entry and address else "",
             typed=TypedLines(self.engine).read,
-            opens=openings.opens,
-            leads=_nowhere if who.by_link and (is_limited or not guest.is_member) else openings.address,
+            opens=link_buttons.opens,
+            leads=_nowhere if who.by_link and (is_limited or not viewer.is_member) else link_buttons.address,
         )
         if isinstance(answer, Form):
-            main, title = self.form(answer, guest, given), answer.question or answer.title
+            main, title = self.form(answer, viewer, given), answer.question or answer.title
             status = 409 if answer.faults else 200
         else:
             main, title = renderer.page(answer.blocks, beside), first_line(answer.blocks)
             status = _STATUS.get(answer.why, 409)
         if invited is not None:
-            # Its ways out are drawn as links: the first button in sight should be an answer.
+            # Style the invitation's buttons as links, so that the first visible button is a poll option.
             about = replace(renderer, opens=lambda button: True).cards(invited.blocks)
-            guest = replace(guest, above=_OPENS.format(opens=OPENS, hidden=guest.hidden))
-        sent = self.frame.private(
+            viewer = replace(viewer, above=_OPENS.format(opens=OPENS, hidden=viewer.hidden))
+        page = self.frame.private(
             Html(f"{about}{main}{below}"),
             answer.reader,
             title,
             status=status,
-            above=guest.above,
+            above=viewer.above,
             headers=headers,
-            place=None if is_limited else guest.place,
+            place=None if is_limited else viewer.place,
         )
-        if who.by_link and guest.is_member and not is_limited:
-            return replace(sent, body=_OWN_LINK.sub(_as_button, sent.body))
-        return sent
+        if who.by_link and viewer.is_member and not is_limited:
+            return replace(page, body=_OWN_LINK.sub(_as_button, page.body))
+        return page
 
     async def about(self, who: LinkClaims, request: Request, reply: Reply) -> Markup | Html:
-        """The thing that somebody began or answered, which leads to its page."""
+        """Render a link to the entity that a request created or acted on, or empty HTML if there is none."""
         group = (await self.call(request)).group_or_none
 
-        def say(title: LazyText) -> Html:
+        def render_title(title: LazyText) -> Html:
             return without_links(_say(reply.reader)(title))
 
         if reply.entry is not None and group is not None and group.address:
-            return _LINKED.format(address=group.address, id=reply.entry.id, title=say(reply.entry.title))
-        look = self._showing(who, request)
-        shown = look and await self.engine.handle(look)
-        if not look or not isinstance(shown, Reply) or not shown.accepted or not shown.blocks:
+            return _LINKED.format(
+                address=group.address, id=reply.entry.id, title=render_title(reply.entry.title)
+            )
+        show_request = self._showing(who, request)
+        show_reply = show_request and await self.engine.handle(show_request)
+        if (
+            not show_request
+            or not isinstance(show_reply, Reply)
+            or not show_reply.accepted
+            or not show_reply.blocks
+        ):
             return EMPTY_HTML
-        if not isinstance(heading := shown.blocks[0], Heading):
+        if not isinstance(heading := show_reply.blocks[0], Heading):
             return EMPTY_HTML
-        if uses_keys(look):
+        if uses_keys(show_request):
             return _PRESSED.format(
                 opens=OPENS,
-                token=encode_payload(look.path, tuple(look.given.items())),
-                title=say(heading.text),
+                token=encode_payload(show_request.path, tuple(show_request.given.items())),
+                title=render_title(heading.text),
             )
-        if shown.entry is None:
+        if show_reply.entry is None:
             return EMPTY_HTML
-        return _LINKED.format(address=shown.address, id=shown.entry.id, title=say(heading.text))
+        return _LINKED.format(
+            address=show_reply.address, id=show_reply.entry.id, title=render_title(heading.text)
+        )
 
     def _showing(self, who: LinkClaims, request: Request) -> Request | None:
-        """Asks for the page of the first thing that a request names."""
-        spec = self.engine.specs.get(request.path)
-        for param in spec.params if spec else ():
-            show = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
+        """Return a request for the page of the first entity that a request refers to, or None."""
+        signature = self.engine.specs.get(request.path)
+        for param in signature.params if signature else ():
+            show_path = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
             value = request.given.get(param.name, "")
-            if show not in self.engine.specs or not value or param.name == GROUP:
+            if show_path not in self.engine.specs or not value or param.name == GROUP:
                 continue
-            named = {self.engine.specs[show].params[0].name: value}
+            arguments = {self.engine.specs[show_path].params[0].name: value}
             if not uses_keys(request) and not value.startswith(KEY_MARK):
-                there = replace(request, source=RequestSource.PAGE, path=show, given=named, draft="")
-                return None if request.channel.is_private else there
-            named = {GROUP: request.given.get(GROUP, ""), **named}
-            keys = {name: each.removeprefix(KEY_MARK) for name, each in named.items()}
-            where = ChannelRef.private(who.account)
-            return replace(request, channel=where, source=RequestSource.PAGE, path=show, given=keys, draft="")
+                page_request = replace(
+                    request, source=RequestSource.PAGE, path=show_path, given=arguments, draft=""
+                )
+                return None if request.channel.is_private else page_request
+            arguments = {GROUP: request.given.get(GROUP, ""), **arguments}
+            keys = {name: argument.removeprefix(KEY_MARK) for name, argument in arguments.items()}
+            channel = ChannelRef.private(who.account)
+            return replace(
+                request, channel=channel, source=RequestSource.PAGE, path=show_path, given=keys, draft=""
+            )
         return None
 
     async def more(self, who: LinkClaims, request: Request, reply: Reply) -> Markup:
-        """What else waits for them."""
-        here = replace(request, channel=ChannelRef.private(who.account))
-        waits = await self.engine.store.read(
-            lambda tx: len(self.engine.registry.waiting(self.engine.make_context(tx, here, {})))
+        """Render the number of the user's pending items, with a link to the inbox."""
+        private_request = replace(request, channel=ChannelRef.private(who.account))
+        pending_count = await self.engine.store.read(
+            lambda tx: len(self.engine.registry.waiting(self.engine.make_context(tx, private_request, {})))
         )
-        say = _say(reply.reader)
-        if waits:
-            more: LazyText = Plural("{n} more thing waits for you", "{n} more things wait for you", n=waits)
+        render = _say(reply.reader)
+        if pending_count:
+            heading: LazyText = Plural(
+                "{n} more thing waits for you", "{n} more things wait for you", n=pending_count
+            )
         else:
-            more = Text("You can close this page.")
-        return _MORE.format(more=say(more), open=say(Text("Open my inbox")))
+            heading = Text("You can close this page.")
+        return _MORE.format(more=render(heading), open=render(Text("Open my inbox")))
 
 
 def _nowhere(button: Button) -> str:
-    """Who comes by a link has no session yet, and presses everything."""
+    """Return no URL, because a user who arrived by link has no session and must submit every button."""
     return ""
 
 
 def _as_button(link: re.Match[bytes]) -> bytes:
-    """Opening a link signs nobody in, and a press does."""
+    """Turn a link into a submit button, because only a POST request starts a session."""
     style = b"go" if link[1] == b"go" else b"link " + (link[1] or b"")
     return b'<button class="%s" form="%s" name="%s" value="%s">%s</button>' % (
         style.strip(),
@@ -268,10 +299,10 @@ def _as_button(link: re.Match[bytes]) -> bytes:
 
 
 def _opened(field: FormField) -> FormField:
-    """A page has room for all that there is to choose from."""
-    few = field.input is FieldType.MENU and field.required and len(field.choices) <= _IN_SIGHT
-    return replace(field, input=FieldType.RADIO) if few else field
+    """Show a short, required menu as radio buttons, because a page has room for them."""
+    is_short = field.input is FieldType.MENU and field.required and len(field.choices) <= _IN_SIGHT
+    return replace(field, input=FieldType.RADIO) if is_short else field
 
 
 def _say(reader: UserLocale) -> Callable[[LazyText], Html]:
-    return lambda words: Html(Renderer(reader=reader).say(words))
+    return lambda text: Html(Renderer(reader=reader).say(text))

@@ -38,14 +38,14 @@ _STATUS: Final = {None: 200, ErrorCode.BUSY: 503, ErrorCode.FAULT: 500}
 
 @frozen
 class RevertPage(Generic[T]):
-    """Handlers for `/in/revert/…`."""
+    """The handlers for `/in/revert/…`."""
 
     engine: Engine[T]
     links: LinkSigner
     frame: PageLayout
 
     async def show(self, request: HttpRequest) -> HttpResponse:
-        """Ask first, because mail scanners open every link."""
+        """Ask for confirmation instead of reversing the change, because email scanners open every link."""
         if self._find_change_key(request) is None:
             return self._render_invalid(request)
         label = Renderer(reader=negotiate_locale(request.headers)).say(Text("Reverse the change"))
@@ -91,6 +91,6 @@ class RevertPage(Generic[T]):
     def _render(
         self, request: HttpRequest, blocks: tuple[Block, ...], status: int, form: str = EMPTY_HTML
     ) -> HttpResponse:
-        reader = negotiate_locale(request.headers)
-        main = Html(f"{Renderer(reader=reader).page(blocks)}{form}")
-        return self.frame.private(main, reader, first_line(blocks), status=status)
+        locale = negotiate_locale(request.headers)
+        main = Html(f"{Renderer(reader=locale).page(blocks)}{form}")
+        return self.frame.private(main, locale, first_line(blocks), status=status)

@@ -1,4 +1,4 @@
-"""The page about Convenor itself: what is public on these pages, privacy, and support. Slack asks for the last two."""
+"""The page about Convenor: what is public, privacy and support. Slack requires the last two."""
 
 from __future__ import annotations
 
@@ -36,6 +36,7 @@ _SECTIONS: tuple[tuple[LazyText, ...], ...] = (
 
 
 def about() -> Iterator[Block]:
+    """Yield the headings and paragraphs of the page about Convenor."""
     for title, *texts in _SECTIONS:
         yield Heading(title)
         yield from map(Paragraph, texts)

@@ -1,4 +1,4 @@
-"""A page as a file for other programs: Atom, CSV and JSON."""
+"""Machine-readable versions of a page: Atom, CSV and JSON."""
 
 from __future__ import annotations
 
@@ -35,10 +35,10 @@ from bot.rendering.formatter import PlainMarkup, format_text
 
 JSON: Final = "application/json; charset=utf-8"
 SCHEMA: Final = Path(__file__).with_name("page.schema.json").read_bytes()
-"""What the JSON of a page looks like."""
+"""The JSON Schema of a page's JSON version."""
 _ATOM: Final = "http://www.w3.org/2005/Atom"
 _FORMULA: Final = ("=", "+", "-", "@", "\t", "\r")
-"""What spreadsheets take for one at the beginning of a cell."""
+"""Characters that make a spreadsheet treat a cell as a formula."""
 _PLAIN: Final = PlainMarkup()
 Say = Callable[[LazyText], str]
 
@@ -46,35 +46,46 @@ Say = Callable[[LazyText], str]
 def written(
     kind: str, blocks: Sequence[Block], reader: UserLocale, group: str, at: str, page: str = ""
 ) -> HttpResponse:
-    """`at` is the whole address of the group, `page` what follows it, such as `/decisions`. Atom and CSV have the
-    things that the page lists, or else CSV has its first table. JSON has all of it."""
+    """Render a page's blocks as Atom, CSV or JSON, or return 404 for another extension.
 
-    def say(words: LazyText) -> str:
-        return format_text(words, reader, _PLAIN)
+    Atom and CSV contain the page's list items. If there are none, CSV contains the first table. JSON
+    contains all content.
 
-    entries = [block for block in blocks if isinstance(block, ListItem) and block.id]
+    Args:
+        extension: "atom", "csv" or "json".
+        blocks: The page's content.
+        locale: The locale for all text.
+        group: The group's name.
+        group_url: The group's absolute URL.
+        page_path: The path below that URL, such as `/decisions`.
+    """
+
+    def format_plain(text: LazyText) -> str:
+        return format_text(text, reader, _PLAIN)
+
+    items = [block for block in blocks if isinstance(block, ListItem) and block.id]
     match kind:
         case "atom":
             return HttpResponse(
                 200,
-                _atom(entries, say, reader.language, group, at, page),
+                _atom(items, format_plain, reader.language, group, at, page),
                 "application/atom+xml; charset=utf-8",
             )
         case "csv":
             tables = [block for block in blocks if isinstance(block, Table)]
-            rows = _listed(entries, say, at) if entries or not tables else _rows(tables[0], say)
+            rows = _listed(items, format_plain, at) if items or not tables else _rows(tables[0], format_plain)
             return HttpResponse(200, _csv(rows), "text/csv; charset=utf-8")
         case "json":
-            parts = [part for block in blocks if (part := _json(block, say, at))]
+            parts = [part for block in blocks if (part := _json(block, format_plain, at))]
             schema = f"{at.rpartition('/')[0]}/convenor.json"
-            whole = {
+            document = {
                 "$schema": schema,
                 "group": group,
                 "address": at,
                 "language": reader.language,
                 "page": parts,
             }
-            return HttpResponse(200, json.dumps(whole, ensure_ascii=False, indent=1).encode(), JSON)
+            return HttpResponse(200, json.dumps(document, ensure_ascii=False, indent=1).encode(), JSON)
         case _:
             return HttpResponse(404)
 
@@ -91,39 +102,42 @@ def _atom(entries: Sequence[ListItem], say: Say, language: str, group: str, at: 
         element.text = text or None
         return element
 
-    told = _events(entries, say)
-    newest = max((entry.at for entry in told), default=datetime(1970, 1, 1, tzinfo=UTC))
+    events = _events(entries, say)
+    newest = max((event.at for event in events), default=datetime(1970, 1, 1, tzinfo=UTC))
     add(feed, "id", at + page)
     add(feed, "title", group)
     add(feed, "updated", _stamp(newest))
     add(feed, "link", rel="self", href=f"{at}{page}.atom")
     add(feed, "link", rel="alternate", href=at + page)
     add(add(feed, "author"), "name", group)
-    for entry in sorted(told, key=lambda entry: entry.at, reverse=True):
-        item = add(feed, "entry")
-        add(item, "id", f"{at}/{entry.id}#{_stamp(entry.at)}")
-        add(item, "title", f"{entry.id} {say(entry.title)}")
-        add(item, "updated", _stamp(entry.at))
-        add(item, "link", rel="alternate", href=f"{at}/{entry.id}")
-        add(item, "summary", say(entry.text))
-    whole: bytes = ET.tostring(feed, "utf-8", xml_declaration=True)
-    return whole
+    for event in sorted(events, key=lambda event: event.at, reverse=True):
+        atom_entry = add(feed, "entry")
+        add(atom_entry, "id", f"{at}/{event.id}#{_stamp(event.at)}")
+        add(atom_entry, "title", f"{event.id} {say(event.title)}")
+        add(atom_entry, "updated", _stamp(event.at))
+        add(atom_entry, "link", rel="alternate", href=f"{at}/{event.id}")
+        add(atom_entry, "summary", say(event.text))
+    document: bytes = ET.tostring(feed, "utf-8", xml_declaration=True)
+    return document
 
 
 def _events(entries: Sequence[ListItem], say: Say) -> list[ListItem]:
-    """A poll is one when it opens, and another one when it ends. What it decided at that moment is the same."""
-    told: dict[tuple[str, datetime], ListItem] = {}
-    for entry in entries:
-        for at in filter(None, (entry.at, entry.ended)):
-            told.setdefault((say(entry.title), at), replace(entry, at=at))
-    return [*told.values()]
+    """List one event for each item's start and one for its end.
+
+    A poll's end and the decision that it produced have the same title and time, and are merged.
+    """
+    events: dict[tuple[str, datetime], ListItem] = {}
+    for item in entries:
+        for event_at in filter(None, (item.at, item.ended)):
+            events.setdefault((say(item.title), event_at), replace(item, at=event_at))
+    return [*events.values()]
 
 
 def _listed(entries: Sequence[ListItem], say: Say, at: str) -> Iterable[Sequence[str]]:
     yield "id", "title", "state", "date", "address"
-    for entry in entries:
-        day = f"{entry.at.astimezone(UTC):%Y-%m-%d}"
-        yield entry.id, say(entry.title), say(entry.text), day, f"{at}/{entry.id}"
+    for item in entries:
+        day = f"{item.at.astimezone(UTC):%Y-%m-%d}"
+        yield item.id, say(item.title), say(item.text), day, f"{at}/{item.id}"
 
 
 def _rows(table: Table, say: Say) -> Iterable[Sequence[str]]:
@@ -132,24 +146,24 @@ def _rows(table: Table, say: Say) -> Iterable[Sequence[str]]:
 
 def _csv(rows: Iterable[Sequence[str]]) -> bytes:
     file = StringIO()
-    written = csv.writer(file)
+    writer = csv.writer(file)
     for cells in rows:
-        written.writerow(f"'{cell}" if cell.startswith(_FORMULA) else cell for cell in cells)
+        writer.writerow(f"'{cell}" if cell.startswith(_FORMULA) else cell for cell in cells)
     return file.getvalue().encode("utf-8-sig")
 
 
 def _json(block: Block, say: Say, at: str) -> dict[str, object]:
-    """What a block says, by its sort. Nothing of what can only be pressed."""
+    """Serialise a block's content. Dividers and interactive blocks give an empty dictionary."""
     match block:
         case ListItem(id=""):
             return {"text": say(block.text)}
-        case ListItem(short, title, text, when):
+        case ListItem(short_id, title, text, timestamp):
             return {
-                "id": short,
+                "id": short_id,
                 "title": say(title),
                 "state": say(text),
-                "at": _stamp(when),
-                "address": f"{at}/{short}",
+                "at": _stamp(timestamp),
+                "address": f"{at}/{short_id}",
             }
         case Heading():
             return {"heading": say(block.text)}
@@ -170,7 +184,7 @@ def _json(block: Block, say: Say, at: str) -> dict[str, object]:
         case Quote():
             return {"quote": say(block.text), **({"by": say(block.by)} if block.by else {})}
         case Expandable():
-            return {"more": [part for each in block.blocks if (part := _json(each, say, at))]}
+            return {"more": [part for child in block.blocks if (part := _json(child, say, at))]}
         case Divider() | ButtonRow() | Select():
             return {}
         case _:

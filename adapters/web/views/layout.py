@@ -1,4 +1,4 @@
-"""What stands around every page: its head, the menu of the group, and the foot."""
+"""The layout around every page: the document head, the header with its menu, and the footer."""
 
 from __future__ import annotations
 
@@ -49,23 +49,27 @@ _PLAIN: Final = PlainMarkup()
 
 @frozen
 class Navigation:
-    """Where a page is: what stands at the top leads to `at`, then comes `menu`: addresses, and what they are called.
-    `here` is the one where we are. `me` leads to the reader's inbox, or lets them sign in."""
+    """The links in a page's header, and the participation policy in its footer."""
 
     name: str = "Convenor"
     at: str = "/"
+    """The target of the name at the start of the header."""
     menu: tuple[tuple[str, LazyText], ...] = (("/inbox", Text("Inbox")),)
+    """The path and label of each menu entry."""
     here: str = ""
+    """The path of the menu entry to mark as current."""
     me: tuple[str, LazyText] | None = None
+    """The path and label of the link to the user's inbox, or to the sign-in page."""
     terms: str = ""
-    """Of the group, for contributions. They stand below the page."""
+    """The group's participation policy."""
 
 
 @frozen
 class PageLayout:
-    """Makes whole pages. `operator` is who runs this server, as the foot says it; empty where nobody says so."""
+    """The layout that wraps content in a complete HTML document."""
 
     operator: str = ""
+    """The name of the server's operator, for the footer. Empty if it is not configured."""
 
     def page(
         self,
@@ -77,25 +81,28 @@ class PageLayout:
         head: Html = EMPTY_HTML,
         above: Html | Markup = EMPTY_HTML,
     ) -> bytes:
-        """`title` is what the browser shows, without markup. `above` stands before all else: who votes."""
-        skip, top, foot = _around(place, reader.language, self.operator)
+        """Render a complete HTML document as UTF-8.
+
+        `title` is plain text. `head` is added to the document's head, and `banner` precedes the header.
+        """
+        skip_link, header, footer = _around(place, reader.language, self.operator)
         return _PAGE.format(
             language=reader.language,
             direction=get_text_direction(reader.language),
             title=escape(title),
             style=STYLE,
             head=head,
-            skip=skip,
+            skip=skip_link,
             above=above,
-            top=top,
+            top=header,
             main=main,
-            foot=foot,
+            foot=footer,
         ).encode()
 
     def alone(self, page: HttpResponse, url: str, name: str) -> HttpResponse:
-        """The same page as a file that needs nothing else. Its links lead back to `url`."""
-        sheet = f'<link rel="stylesheet" href="{STYLE}">'.encode()
-        body = page.body.replace(sheet, b"<style>%s</style>" % SHEET).replace(
+        """Turn a page into a self-contained attachment, with inline styles and absolute links to `url`."""
+        stylesheet_link = f'<link rel="stylesheet" href="{STYLE}">'.encode()
+        body = page.body.replace(stylesheet_link, b"<style>%s</style>" % SHEET).replace(
             b' href="/', f' href="{url}/'.encode()
         )
         return replace(page, body=body, headers={"Content-Disposition": f'attachment; filename="{name}"'})
@@ -111,40 +118,43 @@ class PageLayout:
         headers: Mapping[str, str] | None = None,
         place: Navigation | None = None,
     ) -> HttpResponse:
-        """A page of one person: no browser and no proxy keeps it."""
+        """Render a personal page as a response that browsers and proxies must not cache."""
         place = place or Navigation()
-        written = self.page(main, reader, place, format_text(title, reader, _PLAIN), above=above)
-        return HttpResponse(status, written, HTML, {"Cache-Control": "no-store", **(headers or {})})
+        body = self.page(main, reader, place, format_text(title, reader, _PLAIN), above=above)
+        return HttpResponse(status, body, HTML, {"Cache-Control": "no-store", **(headers or {})})
 
 
 @lru_cache(maxsize=1024)
 def _around(place: Navigation, language: str, operator: str) -> tuple[str, str, str]:
-    """The link over the menu, what stands above the page, and what stands below it: the same on many."""
-    skip = f'<a class="skip" href="#main">{_html(Text("Skip to the content"), language)}</a>'
-    links = "\n".join(link(to, words, language, here=to == place.here) for to, words in place.menu)
+    """Render the skip link, the header and the footer. They are cached because many pages share them."""
+    skip_link = f'<a class="skip" href="#main">{_html(Text("Skip to the content"), language)}</a>'
+    links = "\n".join(link(url, label, language, here=url == place.here) for url, label in place.menu)
     menu = f'<nav aria-label="{_html(Text("Pages"), language)}">\n{links}\n</nav>\n' if links else ""
-    me = f'<a class="me" href="{place.me[0]}">{_html(place.me[1], language)}</a>\n' if place.me else ""
-    top = f'<header class="top">\n<a href="{place.at}">{escape(place.name)}</a>\n{menu}{me}</header>'
-    run = f"{_html(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
-    kept, public = Text("Kept by Convenor."), Text("What is public here, and what is not")
-    foot = f"{link('/convenor', kept, language)} {run}{link('/convenor', public, language)}"
-    foot += f" · {link('/help/', Text('Guides'), language)}"
-    terms = (
-        f"<p>{Renderer(reader=UserLocale(language)).say(phrases.format_participation_policy(place.terms))}</p>\n"
-        if place.terms
-        else ""
+    account_link = (
+        f'<a class="me" href="{place.me[0]}">{_html(place.me[1], language)}</a>\n' if place.me else ""
     )
-    return skip, top, f'<footer class="foot">\n{terms}<p>{foot}</p>\n</footer>'
+    home_link = f'<a href="{place.at}">{escape(place.name)}</a>'
+    header = f'<header class="top">\n{home_link}\n{menu}{account_link}</header>'
+    operator_note = f"{_html(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
+    credit, public = Text("Kept by Convenor."), Text("What is public here, and what is not")
+    footer = f"{link('/convenor', credit, language)} {operator_note}{link('/convenor', public, language)}"
+    footer += f" · {link('/help/', Text('Guides'), language)}"
+    policy = ""
+    if place.terms:
+        text = phrases.format_participation_policy(place.terms)
+        policy = f"<p>{Renderer(reader=UserLocale(language)).say(text)}</p>\n"
+    return skip_link, header, f'<footer class="foot">\n{policy}<p>{footer}</p>\n</footer>'
 
 
 @lru_cache(maxsize=1024)
 def section(title: Text, language: str, *links: tuple[str, LazyText]) -> Html:
-    """A heading, with links below it."""
-    items = "<br>".join(link(to, words, language) for to, words in links)
+    """Render a heading, followed by links given as pairs of URL and label."""
+    items = "<br>".join(link(url, label, language) for url, label in links)
     return Html(f"<h2>{_html(title, language)}</h2>\n" + (f"<p>{items}</p>\n" if items else ""))
 
 
 def link(to: str, words: LazyText, language: str, *, here: bool = False) -> Html:
+    """Render a link, optionally marked as the current page."""
     current = ' aria-current="page"' if here else ""
     return Html(f'<a href="{escape(to)}"{current}>{_html(words, language)}</a>')
 

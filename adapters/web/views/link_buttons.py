@@ -1,78 +1,85 @@
-"""Buttons that only open something: a form, or a list. On a page they are links, and answers are buttons."""
+"""Detection of buttons that only open a form or a list, which pages render as links."""
 
 from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Generic
-from urllib.parse import quote, urlencode
-
+from urllib.parse import quote
+from urllib.parse import urlencode
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import Menu, NewMenuItem, Scope
-from bot.framework.signature import GROUP, CommandSignature
+from bot.framework.commands import Menu
+from bot.framework.commands import NewMenuItem
+from bot.framework.commands import Scope
+from bot.framework.signature import GROUP
+from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
-from bot.models.interactions import Reply, Response
+from bot.models.interactions import Reply
+from bot.models.interactions import Response
 from bot.ports import T
 
 
 @frozen
 class LinkButtons(Generic[T]):
+    """A resolver of navigation buttons to URLs."""
+
     engine: Engine[T]
 
     def opens(self, button: Button) -> bool:
-        """Whether it changes nothing, and answers no question."""
-        spec, values = self.engine.specs.get(button.path), dict(button.values)
-        if spec is None or spec.command.read_only:
-            return spec is not None
-        return not values.keys() - {GROUP} and _lacks(spec, values)
+        """Return whether a button only runs a read-only command or opens an empty form."""
+        signature, values = self.engine.specs.get(button.path), dict(button.values)
+        if signature is None or signature.command.read_only:
+            return signature is not None
+        return not values.keys() - {GROUP} and _lacks(signature, values)
 
     def address(self, button: Button) -> str:
-        """Where it leads for somebody who is signed in; empty where it has to be pressed. Things have their keys there,
-        which forms do not know."""
-        spec, values = self.engine.specs.get(button.path), dict(button.values)
-        if spec is None or _lacks(spec, values) is spec.command.read_only:
+        """Return the `/ask/` URL of a button for a signed-in user, or "" if it must be submitted.
+
+        A button that opens a form for an entity has no URL, because forms do not accept entity keys.
+        """
+        signature, values = self.engine.specs.get(button.path), dict(button.values)
+        if signature is None or _lacks(signature, values) is signature.command.read_only:
             return ""
-        if not spec.command.read_only and values.keys() - {GROUP} and not _begins(spec, values):
+        if not signature.command.read_only and values.keys() - {GROUP} and not _begins(signature, values):
             return ""
         query = f"?{urlencode(values)}" if values else ""
         return f"/ask/{button.path.replace(' ', '.')}{query}"
 
     def page(self, button: Button, at: str) -> str:
-        """The list below `at` that a button shows; empty for other buttons. Things are known there by their short ids,
-        and buttons carry keys."""
-        spec = self.engine.specs.get(button.path)
+        """Return the URL of the group's list that a button shows, or "" for any other button.
+
+        Buttons with entity keys have no such URL, because group pages identify entities by short id.
+        """
+        signature = self.engine.specs.get(button.path)
         values = {name: value for name, value in button.values if name != GROUP}
-        pages = spec.command.list_pages() if spec else []
-        if spec is None or not pages or pages[0].endswith("-"):
+        pages = signature.command.list_pages() if signature else []
+        if signature is None or not pages or pages[0].endswith("-"):
             return ""
-        if any(name not in spec.by_name or spec.by_name[name].is_key for name in values):
+        if any(name not in signature.by_name or signature.by_name[name].is_key for name in values):
             return ""
         query = "&".join(f"{name}={quote(value)}" for name, value in values.items() if value)
         page = pages[0]
         return (at if page == "/" else f"{at}/{page}") + (f"?{query}" if query else "")
 
     def instead(self, path: str, given: Mapping[str, str], answer: Response) -> str:
-        """The page that shows the same as an answer, where the browser should be: that of a thing, of the group, or of
-        a list in its head. Empty where there is none."""
-        spec = self.engine.specs.get(path)
-        if spec is None or not isinstance(answer, Reply) or not answer.accepted or not answer.address:
+        """Return the URL of the entity, group or list page with the same content as a response, or ""."""
+        signature = self.engine.specs.get(path)
+        if signature is None or not isinstance(answer, Reply) or not answer.accepted or not answer.address:
             return ""
-        command, at = spec.command, f"/{answer.address}"
+        command, group_path = signature.command, f"/{answer.address}"
         if answer.entry is not None:
-            return f"{at}/{answer.entry.id}"
+            return f"{group_path}/{answer.entry.id}"
         if command.scope is Scope.GROUP and (
             command.find_menu_item(Menu.PAGES) or command.list_pages() == ["/"]
         ):
-            return self.page(Button(command.description, path, tuple(given.items())), at)
+            return self.page(Button(command.description, path, tuple(given.items())), group_path)
         return ""
 
 
 def _lacks(spec: CommandSignature, values: Mapping[str, str]) -> bool:
-    """Whether a form has to ask for something."""
     return any(param.required and not values.get(param.name) for param in spec.params)
 
 
 def _begins(spec: CommandSignature, values: Mapping[str, str]) -> bool:
-    """Whether these are the values of an entry of **New**."""
+    """Return whether these are the values of an entry on the "New" page."""
     chosen = {name: value for name, value in values.items() if name != GROUP}
-    return any(dict(each.values) == chosen for each in spec.command.list_entry_points(NewMenuItem))
+    return any(dict(entry.values) == chosen for entry in spec.command.list_entry_points(NewMenuItem))

@@ -1,0 +1,1 @@
+"""Outgoing summaries: digest issues, the pinned card and the personal weekly email."""

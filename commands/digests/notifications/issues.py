@@ -1,4 +1,4 @@
-"""Module."""
+"""Outbox messages that deliver an issue of a digest to a coordinator or a mailing list."""
 
 from __future__ import annotations
 
@@ -22,55 +22,63 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 DIGEST = "digest"
+"""The kind of the message to a coordinator. Its subject is the key of an issue."""
 THIS_WEEK = "this week"
-"""Message kinds: the digest for a coordinator, and the weekly digest for a mailing list. The subject is an issue."""
+"""The kind of the message to a mailing list. Its subject is the key of an issue."""
 
 
 def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render an issue for a coordinator or a mailing list: the results of its period, and all else as it is now."""
+    """Render an issue with the poll results of its period, and everything else as it is now.
+
+    Returns:
+        The content, or None if the issue, its group or its recipient is gone, or if nothing is left to
+            report to a mailing list.
+    """
     tx, channel = context.tx, ChannelRef.parse(context.address)
     issue = schedules.find_issue(tx, context.subject)
     if issue is None:
         return None
-    digest = schedules.get_by_id(tx, issue.digest_id)
-    group = people.get_group(tx, digest.group_id)
-    reader = people.reader_at(tx, context.address, group)
-    if reader is None or group.stage is GroupStatus.CLOSED:
+    schedule = schedules.get_by_id(tx, issue.digest_id)
+    group = people.get_group(tx, schedule.group_id)
+    locale = people.reader_at(tx, context.address, group)
+    if locale is None or group.stage is GroupStatus.CLOSED:
         return None
-    week = read_week(
+    content = read_week(
         context.registry,
         tx,
         group,
         context.now,
         since=issue.period_start,
-        until=digest.due_at,
+        until=schedule.due_at,
         coordinates=channel.is_private,
         person=people.person_of_address(tx, context.address) if channel.is_private else None,
         read_in=channel,
         by_mail=channel.is_private and channel.account.is_email,
         results=issue.results,
     )
-    week = replace(week, period=(issue.period_start, issue.period_end))
+    content = replace(content, period=(issue.period_start, issue.period_end))
     if channel.is_private:
-        blocks = render_for_coordinator(context.registry, tx, week, digest)
-        return MessageContent(blocks, reader, groups=(group.id,))
-    if not week.is_news:  # It is late, and nothing in it is still true.
+        blocks = render_for_coordinator(context.registry, tx, content, schedule)
+        return MessageContent(blocks, locale, groups=(group.id,))
+    if not content.is_news:  # The message was delayed, and its news is out of date.
         return None
     return MessageContent(
-        views.weekly(week, format_audit_reference(context.registry, tx, group)), reader, push=views.push(week)
+        views.weekly(content, format_audit_reference(context.registry, tx, group)),
+        locale,
+        push=views.format_push_text(content),
     )
 
 
 def render_for_coordinator(
     registry: Registry[UnitOfWork], tx: UnitOfWork, week: Week, digest: Digest
 ) -> tuple[Block, ...]:
-    """Each issue suggests one more feature, until none is left."""
-    offer = week.offers().shown[digest.sent - 1 : digest.sent]
-    # After weeks without news the period is longer, but all that it reports is from this week.
+    """Render a coordinator's digest. Each issue suggests one more feature, until none is left."""
+    tips = week.offers().shown[digest.sent - 1 : digest.sent]
+    # After quiet weeks the period is longer, but it is still a weekly digest if all results are recent.
     is_recent = week.oldest_result_at is None or week.period[1] - week.oldest_result_at <= WEEK + DAY
     return views.digest(
         week,
-        offer,
+        tips,
         Recurrence(digest.rule) if digest.rule else None,
         format_audit_reference(registry, tx, week.group),
         is_default=digest.rule == DEFAULT_RULE,

@@ -1,6 +1,7 @@
-"""The pinned card looks ahead: who facilitates, what to vote on, who does what. No other message repeats it.
+"""The pinned card, which shows who facilitates, the open polls and the open action items.
 
-Each feature gives its own part, through `hooks.summary_items`.
+It is edited in place, and no other message repeats it. Features contribute their lines through
+`hooks.summary_items`.
 """
 
 from __future__ import annotations
@@ -28,12 +29,16 @@ ACTIONS = 3
 
 
 def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render a group's pinned card, or return None if the group is closed.
+
+    A new group with nothing to show gets a welcome that explains how to join.
+    """
     tx, group = context.tx, people.get_group(context.tx, int(context.subject))
     if group.stage is GroupStatus.CLOSED:
         return None
-    here = ChannelRef.parse(context.address)
-    channels = near(groups.list_channel_addresses(tx, group.id), here)
-    asked = SummaryContext(
+    channel = ChannelRef.parse(context.address)
+    channels = near(groups.list_channel_addresses(tx, group.id), channel)
+    summary_context = SummaryContext(
         registry=context.registry,
         tx=tx,
         now=context.now,
@@ -41,50 +46,55 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         since=context.now - WEEK,
         until=context.now + WEEK,
         coordinates=False,
-        platform=here.platform,
+        platform=channel.platform,
     )
 
-    def told(section: SummarySection) -> list[SummaryItem]:
-        return items_of(context.registry, asked, section)
+    def list_items(section: SummarySection) -> list[SummaryItem]:
+        return items_of(context.registry, summary_context, section)
 
-    def part(title: Text, items: Sequence[SummaryItem], most: int) -> list[Paragraph]:
-        texts: list[LazyText] = [line_of(tx, item, channels).text for item in items[:most]]
-        if len(items) > most:
-            texts.append(Text("and {k} more", k=len(items) - most))
+    def render_section(title: Text, items: Sequence[SummaryItem], limit: int) -> list[Paragraph]:
+        texts: list[LazyText] = [line_of(tx, item, channels).text for item in items[:limit]]
+        if len(items) > limit:
+            texts.append(Text("and {k} more", k=len(items) - limit))
         return [Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))] if texts else []
 
-    polls, work = told(SummarySection.OPEN), told(SummarySection.WORK)
-    late, to_do = [item for item in work if item.urgent], [item for item in work if not item.urgent]
-    late_shown = min(len(late), ACTIONS - bool(to_do))
-    serving = [item.text for item in told(SummarySection.SERVING)]
+    polls, action_items = list_items(SummarySection.OPEN), list_items(SummarySection.WORK)
+    overdue, to_do = (
+        [item for item in action_items if item.urgent],
+        [item for item in action_items if not item.urgent],
+    )
+    overdue_shown = min(len(overdue), ACTIONS - bool(to_do))
+    serving = [item.text for item in list_items(SummarySection.SERVING)]
     blocks: list[Block] = [
         *([Paragraph(join_lines(*serving))] if serving else []),
-        *part(Text("Vote now"), polls, POLLS),
-        *part(Text("Late"), late, late_shown),
-        *part(Text("To do"), to_do, ACTIONS - late_shown),
-        *(Paragraph(item.text) for item in told(SummarySection.UNREACHED)),
+        *render_section(Text("Vote now"), polls, POLLS),
+        *render_section(Text("Late"), overdue, overdue_shown),
+        *render_section(Text("To do"), to_do, ACTIONS - overdue_shown),
+        *(Paragraph(item.text) for item in list_items(SummarySection.UNREACHED)),
     ]
-    push = Text(
+    push_text = Text(
         "This week in {group}: {open} to vote on, {to_do} to do, {late} late.",
         group=group.name,
         open=len(polls),
         to_do=len(to_do),
-        late=len(late),
+        late=len(overdue),
     )
-    reports = [each for item in told(SummarySection.REPORTS) for each in item.buttons]
-    if not blocks and not reports and group.stage is GroupStatus.FORMING:
-        blocks, push = [*_welcome(tx, group)], Text("{group} decides here.", group=group.name)
+    report_buttons = [button for item in list_items(SummarySection.REPORTS) for button in item.buttons]
+    if not blocks and not report_buttons and group.stage is GroupStatus.FORMING:
+        blocks, push_text = [*_welcome(tx, group)], Text("{group} decides here.", group=group.name)
     else:
-        blocks = [*(blocks or [Paragraph(Text("Nothing is open."))]), ButtonRow((*_buttons(group), *reports))]
+        blocks = [
+            *(blocks or [Paragraph(Text("Nothing is open."))]),
+            ButtonRow((*_buttons(group), *report_buttons)),
+        ]
     if url := record_url(context.registry, tx, group):
         count, _ = audit.get_head(tx, group.id)
         blocks.append(Footnote(Text("{record}", record=Link(Text("Record {n}", n=count), url))))
     heading = Heading(verbatim(group.name))
-    return MessageContent((heading, *blocks), group.reader, push=push, is_silent=True, is_pinned=True)
+    return MessageContent((heading, *blocks), group.reader, push=push_text, is_silent=True, is_pinned=True)
 
 
 def _welcome(tx: UnitOfWork, group: Group) -> Iterator[Block]:
-    """A new group has nothing to show but its way in."""
     if group.joining is JoinPolicy.ROLES:
         yield Paragraph(
             Text("{roles} vote here with one tap.", roles=join_and(*role_mappings.voting(tx, group.id)))

@@ -1,4 +1,4 @@
-"""*This week*, for members without a chat: what was decided, what is open, and meetings. Each title is a link."""
+"""The personal weekly digest for email members: results, open polls and meetings, with links."""
 
 from __future__ import annotations
 
@@ -22,30 +22,32 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 FRESH: Final = timedelta(days=2)
-"""Later it is not sent any more."""
+"""How long after its scheduled time a weekly digest is still sent."""
 MOST: Final = 10
-"""Things below one heading. More are counted."""
+"""The number of lines under one heading. The rest are only counted."""
 
 
 def _find_period(reader: SummaryContext[UnitOfWork]) -> tuple[datetime, datetime] | None:
-    """Return the period of the reader's current weekly digest: from their previous one until their own hour."""
-    box = notifications.find_settings(reader.tx, reader.person or 0)
-    if box is None:
+    """Return the period from the member's previous weekly digest to their own hour, or None if none is due."""
+    settings = notifications.find_settings(reader.tx, reader.person or 0)
+    if settings is None:
         return None
-    rhythm = box.weekly_rhythm
-    end = rhythm.get_last_by(rhythm.day(reader.now))
+    schedule = settings.weekly_rhythm
+    end = schedule.get_last_by(schedule.day(reader.now))
     if not max(reader.since, reader.now - FRESH) < end <= reader.now:
         return None
     prefix = _make_key(reader.group.id, None)
-    sent = [item.thing for item in notifications.list_notified(reader.tx, box.person_id) if item.is_delivered]
+    sent = [
+        item.thing for item in notifications.list_notified(reader.tx, settings.person_id) if item.is_delivered
+    ]
     ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
     if start := max(ends - {end}, default=None):
-        # After a change of settings the new hour may follow closely on a digest at the old one.
+        # After a change of settings, the new hour may closely follow a digest sent at the old one.
         return (start, end) if end - start > FRESH else None
-    # Their first digest also covers those that they missed since joining, such as during an absence.
-    seat = memberships.find_latest(reader.tx, reader.group.id, box.person_id)
-    joined_at = max(seat.since, end - notifications.REMEMBERED) if seat else end
-    return min(joined_at, rhythm.get_last_by(rhythm.day(end) - DAY)), end
+    # A member's first digest also covers those missed since joining, such as during an absence.
+    membership = memberships.find_latest(reader.tx, reader.group.id, settings.person_id)
+    joined_at = max(membership.since, end - notifications.REMEMBERED) if membership else end
+    return min(joined_at, schedule.get_last_by(schedule.day(end) - DAY)), end
 
 
 def _make_key(group_id: int, end: datetime | None) -> str:
@@ -53,45 +55,48 @@ def _make_key(group_id: int, end: datetime | None) -> str:
 
 
 def this_week(reader: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
-    """Yield a member's weekly digest, if one is due and has news. Coordinators have their own digest instead."""
+    """Yield a member's weekly digest, if one is due and has news. Coordinators get their own digest instead."""
     group, period = reader.group, None if reader.coordinates else _find_period(reader)
     if period is None:
         return
     start, end = period
     context = replace(reader, since=start, until=end + WEEK)
     sources = context.registry.get_hooks(hooks.email_updates)
-    told = [each for source in sources if source is not this_week for each in source(context)]
+    updates = [update for source in sources if source is not this_week for update in source(context)]
     decided, undecided, minutes = (
-        [each for each in told if each.section is section and each.at <= end]
+        [update for update in updates if update.section is section and update.at <= end]
         for section in (SummarySection.DECIDED, SummarySection.UNDECIDED, SummarySection.MINUTES)
     )
-    running = items_of(context.registry, replace(context, person=None), SummarySection.OPEN)
-    standing = items_of(context.registry, context, SummarySection.STANDING)
+    open_polls = items_of(context.registry, replace(context, person=None), SummarySection.OPEN)
+    status_items = items_of(context.registry, context, SummarySection.STANDING)
     # A poll that opens later must not cause a digest that had nothing to report at its time.
-    was_open = any(item.opened_at is not None and item.opened_at <= end for item in running)
-    if not (decided or undecided or minutes or was_open or any(start < item.at <= end for item in standing)):
+    was_open = any(item.opened_at is not None and item.opened_at <= end for item in open_polls)
+    if not (
+        decided or undecided or minutes or was_open or any(start < item.at <= end for item in status_items)
+    ):
         return
     unvoted = {item.short for item in items_of(context.registry, context, SummarySection.OPEN)}
     blocks = (
-        *_part(Text("Decided"), [_news(each) for each in decided]),
-        *_part(Text("Not decided"), [_news(each) for each in undecided]),
+        *_part(Text("Decided"), [_news(update) for update in decided]),
+        *_part(Text("Not decided"), [_news(update) for update in undecided]),
         *_part(
-            Text("Open", context="polls"), [_open(group.id, item, item.short in unvoted) for item in running]
+            Text("Open", context="polls"),
+            [_open(group.id, item, item.short in unvoted) for item in open_polls],
         ),
-        *_part(Text("Meetings"), [_news(each) for each in minutes]),
-        *(Paragraph(_standing(group.id, item, item.label)) for item in standing if item.label),
+        *_part(Text("Meetings"), [_news(update) for update in minutes]),
+        *(Paragraph(_standing(group.id, item, item.label)) for item in status_items if item.label),
         Footnote(format_period(start, end)),
     )
     counts: list[LazyText] = [
-        each
-        for each in (
+        count
+        for count in (
             Plural("{n} decided", "{n} decided", n=len(decided)),
             Plural("{n} not decided", "{n} not decided", n=len(undecided)),
-            Plural("{n} open", "{n} open", n=len(running), context="polls"),
+            Plural("{n} open", "{n} open", n=len(open_polls), context="polls"),
         )
-        if each.n
+        if count.n
     ]
-    counts += (Text("minutes of {day}", day=ShortDay(each.at)) for each in minutes[-1:])
+    counts += (Text("minutes of {day}", day=ShortDay(update.at)) for update in minutes[-1:])
     yield EmailUpdate(
         key=_make_key(group.id, end),
         at=end,
@@ -104,7 +109,7 @@ def this_week(reader: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
         button=make_button(Text("Open {group}", group=group.name), "group show", group.id),
         group=group.id,
         asks=True,
-        covers=frozenset(each.key for each in (*decided[:MOST], *undecided[:MOST], *minutes[:MOST])),
+        covers=frozenset(update.key for update in (*decided[:MOST], *undecided[:MOST], *minutes[:MOST])),
     )
 
 

@@ -1,4 +1,13 @@
-"""What concerns one person: the inbox, the daily message, help and settings."""
+"""A person's own account: inbox, help, undo, notifications and settings. Subfeatures: `privacy`, `security`.
+
+To find out why a reminder or another notification was sent, held or dropped, read:
+
+- `handlers/planner.py`, which decides when each notification is sent and records the reason;
+- `bot/models/delivery_log.py`, which has the timing rules and the list of reasons;
+- `handlers/delivery_log.py`, which shows people their latest log entries in `/settings`.
+
+`jobs.py` runs the planner, and `notifications.py` renders the message that it queues.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The commands about oneself, as people type them."""
+"""Declarations of the inbox, help, undo and settings commands."""
 
 from dataclasses import replace
 from enum import StrEnum
@@ -17,7 +17,7 @@ CHECK_NAMED_JOB: Final = "me called"
 MAILBOX = "mailbox"
 """The entity kind of a job whose subject is a person's notification settings."""
 CHANNELS = "channels"
-"""What timers find: a person's messages, a group whose channels name people, and people to wake."""
+"""The entity kind of a job whose subject is a group."""
 
 
 class Me(Command):
@@ -55,6 +55,8 @@ class Undo(Command):
 
 
 class Weekday(StrEnum):
+    """A day of the week, as a choice of quiet day."""
+
     MONDAY = "monday"
     TUESDAY = "tuesday"
     WEDNESDAY = "wednesday"
@@ -65,7 +67,7 @@ class Weekday(StrEnum):
 
 
 class Hour(StrEnum):
-    """When the daily message may come."""
+    """The local hours at which a person can receive their daily message."""
 
     SEVEN = "7"
     EIGHT = "8"
@@ -96,7 +98,10 @@ WEEKDAYS = (
 
 
 class Settings(Command):
-    """Without a value it shows them. `auto` follows the platform and the group."""
+    """The command that changes personal settings, or shows them if no value is given.
+
+    The value `auto` makes the language or time zone follow the platform and the group.
+    """
 
     path = "settings"
     description = Text("Choose your messages, language and time zone")

@@ -1,4 +1,4 @@
-"""Scheduled work for the notification planner."""
+"""Jobs that run the notification planner, and that maintain the mentions of unreachable people."""
 
 from __future__ import annotations
 
@@ -24,18 +24,21 @@ from storage.session import UnitOfWork
 
 
 def run_planner(ctx: CommandContext[UnitOfWork], box: NotificationSettings, *, urgent: bool = False) -> None:
-    """Run a person's notification planner."""
+    """Plan a person's notifications, and mention them on pinned cards for what cannot be delivered.
+
+    With `urgent`, new items do not wait for the person's daily message.
+    """
     tx, now = ctx.tx, ctx.now
-    needs = list_needs(ctx.registry, tx, now, box)
+    pending = list_needs(ctx.registry, tx, now, box)
     updates = email_updates.of_person(ctx.registry, tx, box, now)
-    undelivered = planner.run(ctx, box, needs, updates, urgent=urgent)
-    _name_on_pinned_cards(tx, now, box, [needs[key] for key in undelivered if key in needs])
+    undelivered = planner.run(ctx, box, pending, updates, urgent=urgent)
+    _name_on_pinned_cards(tx, now, box, [pending[key] for key in undelivered if key in pending])
     if box.takes_mail(now) and memberships.absences(tx, box.person_id, now):
-        # The weekly digest is due at the reader's own hour, which no group's timer knows.
+        # The weekly digest is due at the recipient's own hour, which no group's job knows.
         delivery_log.wake(tx, box.person_id, box.weekly_rhythm.next(now))
     elif box.had_today(now):
         refresh_messages(
-            tx, (item for item in notifications.list_displayed(tx, box.person_id) if _is_stale(item, needs))
+            tx, (item for item in notifications.list_displayed(tx, box.person_id) if _is_stale(item, pending))
         )
 
 
@@ -45,12 +48,12 @@ def run_planner_urgently(ctx: CommandContext[UnitOfWork], box: NotificationSetti
 
 
 def wake_batch(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Wake one batch of a large audience."""
+    """Schedule the planner for one batch of a large audience."""
     delivery_log.wake_batch(ctx.tx, WakeBatch.parse(subject), ctx.now)
 
 
 def mark_refused(ctx: CommandContext[UnitOfWork], box: NotificationSettings) -> None:
-    """Record that a person blocks the bot or that their address bounces. The pinned card names them from now on."""
+    """Record that a person blocks the bot or that their address bounces, and mention them on pinned cards instead."""
     tx, now = ctx.tx, ctx.now
     box = replace(box, told_at=None, refused_at=now)
     notifications.store_mailbox(tx, box)
@@ -58,7 +61,7 @@ def mark_refused(ctx: CommandContext[UnitOfWork], box: NotificationSettings) -> 
 
 
 def check_named(ctx: CommandContext[UnitOfWork], group: Group) -> None:
-    """Stop naming people who have nothing left to do. This repeats daily while anybody is named."""
+    """Stop mentioning people who have nothing pending. The job repeats daily while anybody is mentioned."""
     tx = ctx.tx
     for person_id in mentions.persons(tx, group.id):
         if not is_awaited(ctx.registry, tx, ctx.now, person_id, group.id):
@@ -77,7 +80,11 @@ def _name_on_pinned_cards(
 ) -> None:
     if box.account is None:
         return
-    for group_id in {need.group for need in needs if need.group is not None and is_named_for(need, now)}:
+    for group_id in {
+        pending_item.group
+        for pending_item in needs
+        if pending_item.group is not None and is_named_for(pending_item, now)
+    }:
         mentions.add(tx, group_id, box.person_id)
         pinned_card.refresh(tx, group_id)
         outbox.cancel_jobs(tx, CHECK_NAMED_JOB, str(group_id))

@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding the subjects of the notification planner's jobs."""
 
 from __future__ import annotations
 
@@ -13,19 +13,23 @@ from storage.session import UnitOfWork
 
 
 def get_mailbox(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> NotificationSettings:
-    """Return a person's settings by their id or private address, and lock them against other instances' timers."""
+    """Return a person's notification settings by id or private address, locked against other instances' jobs.
+
+    Raises:
+        CommandError: There is no such person.
+    """
     person_id = int(typed) if typed.isdecimal() else people.person_of_address(ctx.tx, typed)
-    box = notifications.lock_mailbox(ctx.tx, person_id) if person_id is not None else None
-    if box is None:
+    settings = notifications.lock_mailbox(ctx.tx, person_id) if person_id is not None else None
+    if settings is None:
         raise not_found(Text("There is no such person."))
-    return box
+    return settings
 
 
 def get_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
-    """Return the group of a timer."""
+    """Return the group whose id is the subject of a job."""
     return people.get_group(ctx.tx, int(typed))
 
 
 def suggest_nothing(ctx: CommandContext[UnitOfWork], typed: str, suits: object) -> tuple[()]:
-    """Only timers name such things."""
+    """Return no suggestions, because only jobs refer to these entities."""
     return ()

@@ -1,6 +1,8 @@
-"""The daily message, which carries a person's notifications from all their groups, and the timers that plan it.
+"""The daily message, which carries a person's notifications from all their groups.
 
-People whom no private message reaches are named on the pinned card instead.
+`handlers/planner.py` decides when it is sent. This module collects the pending items, renders the message
+and keeps it up to date. People whom no direct message reaches are mentioned on the pinned card instead
+(`summaries.py`).
 """
 
 from __future__ import annotations
@@ -32,60 +34,68 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 _NO_ACCOUNT = AccountRef.for_email("")
-"""Stands in for somebody who has not joined yet, so that the log can say what they missed."""
+"""A placeholder for a person who has no account yet, so that the delivery log can say what they missed."""
 
 MAX_CHANGES = 10
-"""Changes by others that the inbox shows."""
+"""Notices of changes by other people that the inbox shows."""
 
 
 # Planning
 
 
 def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
-    """Plan again for people who joined, or whose role or absence changed."""
+    """Run the planner again for people who joined, or whose role or absence changed."""
     delivery_log.wake_participants(ctx.tx, ctx.group.id, event.participants, ctx.now)
 
 
 def on_group_zone_changed(ctx: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
-    """Plan again for all members, because those without a time zone of their own follow the group's."""
+    """Run the planner again for all members, because those without their own time zone follow the group's."""
     delivery_log.wake_members(ctx.tx, ctx.group.id, ctx.now)
 
 
 def list_needs(
     registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, box: NotificationSettings
 ) -> dict[str, InboxItem]:
-    """Return what is pending for a person as the planner sees it, by key and most urgent first."""
+    """Return a person's pending items from all features, by planning key and most urgent first."""
     person = Person(box.person_id, box.name, box.reader.language, box.reader.zone)
-    reader, group = replace(box.reader, now=now), _find_only_group(tx, box)
+    locale, group = replace(box.reader, now=now), _find_only_group(tx, box)
     return planner.index_needs(
-        registry.waiting_for(tx, now, person, box.account or _NO_ACCOUNT, reader, group)
+        registry.waiting_for(tx, now, person, box.account or _NO_ACCOUNT, locale, group)
     )
 
 
 def _find_only_group(tx: UnitOfWork, box: NotificationSettings) -> Group | None:
     """Return the person's group if they have only one. Items then need not name it."""
-    memberships = groups.list_for_person(tx, box.person_id)
-    return people.get_group(tx, memberships[0].id) if len(memberships) == 1 else None
+    own_groups = groups.list_for_person(tx, box.person_id)
+    return people.get_group(tx, own_groups[0].id) if len(own_groups) == 1 else None
 
 
 # The message
 
 
 def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render a daily message from what is still pending. Return None if nothing is left before it is first sent."""
+    """Render a daily message from the items that are still pending.
+
+    Returns:
+        None if nothing is left and the message has not been sent yet.
+    """
     tx = context.tx
-    box = notifications.find_settings(tx, int(context.subject.partition("/")[0]))
-    if box is None:
+    settings = notifications.find_settings(tx, int(context.subject.partition("/")[0]))
+    if settings is None:
         return None
     items = [
-        item for item in notifications.list_displayed(tx, box.person_id) if item.message == context.subject
+        item
+        for item in notifications.list_displayed(tx, settings.person_id)
+        if item.message == context.subject
     ]
-    needs = list_needs(context.registry, tx, context.now, box)
+    pending_by_key = list_needs(context.registry, tx, context.now, settings)
     shown: list[InboxItem | Paragraph] = []
     for item in items:
-        if (need := needs.get(item.thing)) is not None:
+        if (pending_item := pending_by_key.get(item.thing)) is not None:
             shown.append(
-                need.as_reminder if need.as_reminder and item.kind == NotificationKind.REMINDER else need
+                pending_item.as_reminder
+                if pending_item.as_reminder and item.kind == NotificationKind.REMINDER
+                else pending_item
             )
         elif item.line:
             shown.extend(
@@ -93,26 +103,28 @@ def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None
             )
     keys = {item.thing for item in items}
     recent = (
-        email_updates.of_person(context.registry, tx, box, items[0].told_at) if keys - needs.keys() else []
+        email_updates.of_person(context.registry, tx, settings, items[0].told_at)
+        if keys - pending_by_key.keys()
+        else []
     )
     updates = [update for update in recent if update.key in keys]
     if not (
         shown or updates or outbox.find_posted_card(tx, notifications.DAILY, context.subject, context.address)
     ):
         return None
-    group = _find_only_group(tx, box)
-    blocks = inbox.daily(shown, group.name if group else "", has_foot=box.is_first or box.by_mail)
-    pending = [need for need in shown if isinstance(need, InboxItem)]
-    view = MessageContent(
+    group = _find_only_group(tx, settings)
+    blocks = inbox.daily(shown, group.name if group else "", has_foot=settings.is_first or settings.by_mail)
+    pending = [pending_item for pending_item in shown if isinstance(pending_item, InboxItem)]
+    content = MessageContent(
         blocks if shown or not updates else (),
-        box.reader,
+        settings.reader,
         push=inbox.push(shown),
-        dates=tuple(need.date for need in pending if need.date is not None),
+        dates=tuple(pending_item.date for pending_item in pending if pending_item.date is not None),
         asks_several=len(pending) > 1,
-        is_silent=not any(need.buttons for need in pending),
-        mentioned=frozenset((keys & needs.keys()) | {update.key for update in updates}),
+        is_silent=not any(pending_item.buttons for pending_item in pending),
+        mentioned=frozenset((keys & pending_by_key.keys()) | {update.key for update in updates}),
     )
-    return email_updates.added_to(tx, view, box, shown, updates) if box.by_mail else view
+    return email_updates.added_to(tx, content, settings, shown, updates) if settings.by_mail else content
 
 
 def on_button_pressed(ctx: CommandContext[UnitOfWork], event: ButtonPressed) -> None:
@@ -120,8 +132,8 @@ def on_button_pressed(ctx: CommandContext[UnitOfWork], event: ButtonPressed) -> 
     tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    given = {name: value.removeprefix(KEY_MARK) for name, value in ctx.request.given.items()}
-    keys = {*given.values(), f"{ctx.request.path} {given.get('group')}"}
+    arguments = {name: value.removeprefix(KEY_MARK) for name, value in ctx.request.given.items()}
+    keys = {*arguments.values(), f"{ctx.request.path} {arguments.get('group')}"}
     line = event.reply.brief or _find_first_line(event.reply)
     items = notifications.list_displayed(tx, person_id)
     for item in items:
@@ -131,18 +143,19 @@ def on_button_pressed(ctx: CommandContext[UnitOfWork], event: ButtonPressed) -> 
 
 
 def on_member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
-    """Remove a group's items from the message of somebody who has left its channel."""
-    tx, seat = ctx.tx, memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
-    if seat is None:
+    """Remove a group's items from the daily message of a member who has left its channel."""
+    tx, member = ctx.tx, memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
+    if member is None:
         return
-    items = notifications.list_displayed(tx, seat.person_id)
+    items = notifications.list_displayed(tx, member.person_id)
     for item in items:
         if item.line:  # A line does not say which group it is from.
-            notifications.set_line(tx, seat.person_id, item.thing, "")
+            notifications.set_line(tx, member.person_id, item.thing, "")
     refresh_messages(tx, items)
 
 
 def refresh_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> None:
+    """Queue an update of each daily message that shows one of the items."""
     for message in sorted({item.message for item in items}):
         outbox.refresh_cards(tx, notifications.DAILY, message)
 
@@ -160,16 +173,16 @@ def _find_first_line(reply: Reply) -> LazyText | None:
 
 
 def unreached(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Somebody who wants messages and cannot have them."""
+    """Yield a warning if the caller wants direct messages but they cannot be delivered."""
     if ctx.person.id is not None and notifications.is_refused(ctx.tx, ctx.person.id):
         yield inbox.unreached()
 
 
 def changes(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """What others ended or moved, where it concerns this person."""
-    window, limit = (NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (change_notices.SHOWN, MAX_CHANGES)
-    for each in change_notices.of_person(ctx.tx, ctx.person.id or 0, ctx.now - window, limit):
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, each.group_id)
-        group = make_button(Text("Show group"), "group show", each.group_id)
-        page = each.subject if ctx.registry.shown_by(each.subject) else group
-        yield inbox.change(each, ctx.registry.entries[each.kind], elsewhere, page)
+    """Yield an inbox item for each recent change by somebody else to something that concerns the caller."""
+    period, limit = (NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (change_notices.SHOWN, MAX_CHANGES)
+    for notice in change_notices.of_person(ctx.tx, ctx.person.id or 0, ctx.now - period, limit):
+        group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, notice.group_id)
+        group_button = make_button(Text("Show group"), "group show", notice.group_id)
+        page = notice.subject if ctx.registry.shown_by(notice.subject) else group_button
+        yield inbox.change(notice, ctx.registry.entries[notice.kind], group_name, page)

@@ -1,4 +1,4 @@
-"""Module."""
+"""Mentions on a group's pinned card, for people whom no direct message reaches."""
 
 from __future__ import annotations
 
@@ -17,26 +17,27 @@ from storage.digests import mentions
 from storage.session import UnitOfWork
 
 MAX_NAMED = 10
-"""People that the pinned card names."""
+"""People that the pinned card mentions."""
 
 
 def is_named_for(need: InboxItem, now: datetime) -> bool:
-    """Return whether a channel names somebody for a need. The planner also sees needs that are far off."""
+    """Return whether a pending item justifies a mention now. The planner also sees items that are far off."""
     return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
 
 
 def is_awaited(
     registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
 ) -> bool:
-    box = notifications.find_settings(tx, person_id)
-    if box is None or box.account is None or box.takes(now):
+    """Return whether a person cannot be messaged directly and has an item in the group that justifies a mention."""
+    settings = notifications.find_settings(tx, person_id)
+    if settings is None or settings.account is None or settings.takes(now):
         return False
-    needs = list_needs(registry, tx, now, box).values()
-    return any(need.group == group_id and is_named_for(need, now) for need in needs)
+    pending = list_needs(registry, tx, now, settings).values()
+    return any(item.group == group_id and is_named_for(item, now) for item in pending)
 
 
 def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the pinned card's line that names people who have something pending."""
+    """Yield the pinned card's line that mentions unreachable people who have pending items."""
     tx, group_id = context.tx, context.group.id
     accounts = (
         account
@@ -45,5 +46,7 @@ def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         if account.platform == context.platform
         and is_awaited(context.registry, tx, context.now, person_id, group_id)
     )
-    if shown := [*islice(accounts, MAX_NAMED)]:
-        yield SummaryItem(context.now, Text("{people}, something waits for you.", people=join_and(*shown)))
+    if mentioned := [*islice(accounts, MAX_NAMED)]:
+        yield SummaryItem(
+            context.now, Text("{people}, something waits for you.", people=join_and(*mentioned))
+        )

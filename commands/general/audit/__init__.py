@@ -1,4 +1,4 @@
-"""The record: what happened in a group, in order, and whether it still is as it was written."""
+"""Showing and verifying the audit log."""
 
 from __future__ import annotations
 

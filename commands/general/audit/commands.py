@@ -1,4 +1,4 @@
-"""Module."""
+"""Declarations of the audit log commands."""
 
 from typing import Annotated
 

@@ -1,4 +1,4 @@
-"""Module."""
+"""Results of verifying the audit log."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ from bot.frozen import frozen
 
 @frozen
 class Damage:
-    """The first entry that is not as it was written. `text`: only what a person wrote beside it."""
+    """The first audit entry that was changed or is missing."""
 
     seq: int
     text: bool = False
+    """Whether the entry itself is intact, and only a personal value that is stored with it was changed."""

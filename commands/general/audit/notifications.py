@@ -1,4 +1,4 @@
-"""Module."""
+"""The notice that channels receive after a backup was restored."""
 
 from __future__ import annotations
 
@@ -16,8 +16,12 @@ from storage.session import UnitOfWork
 
 
 def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    number, _, seq = context.subject.partition("/")
-    group = people.get_group(context.tx, int(number))
+    """Render the notice of what was lost in a restore, and of what members have to do again.
+
+    The subject is the group's id and the number of the audit entry, separated by a slash.
+    """
+    group_id, _, seq = context.subject.partition("/")
+    group = people.get_group(context.tx, int(group_id))
     (entry,) = audit.latest(context.tx, group.id, before=int(seq) + 1, most=1)
     since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
     has_paused = bool(recipients.list_paused(context.tx, group, context.now))

@@ -1,4 +1,4 @@
-"""What the record looks like."""
+"""Rendering of the audit log, of its verification, and of the restore notice."""
 
 from __future__ import annotations
 
@@ -29,23 +29,34 @@ from storage.audit import AuditEntry
 
 
 def participant(number: int, name: str) -> LazyText:
-    """`name` is empty once it was erased."""
+    """Return a participant's name, or their number if the name is empty because it was erased."""
     return verbatim(name) if name else Text("Participant {number}", number=number)
 
 
 def entry(seq: int, who: LazyText, what: LazyText, about: LazyText | None, at: datetime) -> Text:
-    known = {"number": Bold(Text("{number}", number=seq)), "who": who, "what": what, "at": ShortDateTime(at)}
+    """Format an audit entry as one line."""
+    arguments = {
+        "number": Bold(Text("{number}", number=seq)),
+        "who": who,
+        "what": what,
+        "at": ShortDateTime(at),
+    }
     if about is not None:
-        return Text("{number} {what}: {who}, {subject}, {at}", subject=about, **known)
-    return Text("{number} {what}: {who}, {at}", **known)
+        return Text("{number} {what}: {who}, {subject}, {at}", subject=about, **arguments)
+    return Text("{number} {what}: {who}, {at}", **arguments)
 
 
 def entries(group: Group, rows: Sequence[LazyText], about: str, more: int | None) -> tuple[Block, ...]:
-    """`more` is the number of the oldest entry shown, when there are older ones."""
+    """Render one page of formatted audit entries.
+
+    `next_before` is the number of the oldest entry shown, or None if there are no older ones.
+    """
     buttons = [make_button(Text("Check"), "record verify", group.id)]
     if more is not None:
-        what = {"what": about} if about else {}
-        buttons.append(make_button(Text("Older entries"), "record show", group.id, before=str(more), **what))
+        subject_filter = {"what": about} if about else {}
+        buttons.append(
+            make_button(Text("Older entries"), "record show", group.id, before=str(more), **subject_filter)
+        )
     heading = Heading(Text("Record of {group}", group=group.name))
     return heading, Paragraph(join_lines(*rows)), ButtonRow(tuple(buttons))
 
@@ -53,8 +64,11 @@ def entries(group: Group, rows: Sequence[LazyText], about: str, more: int | None
 def verified(
     result: ValidChain | Damage, found: StatusLine | None = None, file: str = ""
 ) -> tuple[Block, ...]:
-    """`found`: what we know of the fingerprint that somebody looked for. `file`: where its file is. It is the
-    server that speaks here, so it never says that nobody changed anything."""
+    """Render the result of a verification for a chat.
+
+    The server cannot vouch for itself, so the text never claims that nothing was changed. `search_result`
+    is the outcome of looking for a hash that the caller gave.
+    """
     if isinstance(result, Damage):
         if result.text:
             text = Text(
@@ -65,10 +79,10 @@ def verified(
                 "Entry {seq} was changed, or is missing. Tell the people who run Convenor.", seq=result.seq
             )
         return (StatusLine(Text("Somebody changed the record."), text),)
-    fits = Paragraph(Text("{fit}", fit=Bold(_fit(result))))
+    summary = Paragraph(Text("{fit}", fit=Bold(_fit(result))))
     newest = Footnote(Text("Newest fingerprint: {fingerprint}", fingerprint=Code(_newest(result))))
-    offered = (Footnote(Text("Check it yourself: {file}", file=file)),) if file else ()
-    return (fits, found, newest) if found else (fits, newest, *offered)
+    export_note = (Footnote(Text("Check it yourself: {file}", file=file)),) if file else ()
+    return (summary, found, newest) if found else (summary, newest, *export_note)
 
 
 def _fit(result: ValidChain) -> Plural:
@@ -83,17 +97,19 @@ NOT_WHOLE = Text("Copy all 64 signs of it: fewer could be forged.")
 
 
 def found(kept: AuditEntry | None, *, whole: bool = True) -> StatusLine:
-    """The entry with the fingerprint that somebody kept, if there is one, and if they copied it whole."""
+    """Render whether a hash that somebody kept belongs to an entry. `is_complete` is false for a partial hash."""
     if kept is not None:
-        word = Text("That is entry {n} of {day}.", n=kept.seq, day=ShortDay(kept.at))
-        return StatusLine(word, Text("It is still in the record, unchanged."))
-    word = Text("This fingerprint is not in the record.")
-    return StatusLine(word, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE)
+        headline = Text("That is entry {n} of {day}.", n=kept.seq, day=ShortDay(kept.at))
+        return StatusLine(headline, Text("It is still in the record, unchanged."))
+    headline = Text("This fingerprint is not in the record.")
+    return StatusLine(
+        headline, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE
+    )
 
 
 def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, ...]:
-    """`polls`: how many ask everybody to vote again."""
-    broke = Text("The server broke.")
+    """Render what was lost and revoked in a restore. `poll_count` counts the polls that need new votes."""
+    cause = Text("The server broke.")
     revoked = [
         Paragraph(
             Text(
@@ -112,19 +128,19 @@ def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, .
         )
     if not polls:
         return (
-            StatusLine(Text("What was done since {since} is lost.", since=ShortDateTime(since)), broke),
+            StatusLine(Text("What was done since {since} is lost.", since=ShortDateTime(since)), cause),
             *revoked,
         )
-    again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=polls)
+    vote_again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=polls)
     return (
-        StatusLine(Text("Votes since {since} are lost.", since=ShortDateTime(since)), broke),
-        Paragraph(again),
+        StatusLine(Text("Votes since {since} are lost.", since=ShortDateTime(since)), cause),
+        Paragraph(vote_again),
         *revoked,
         ButtonRow((Button(Text("Vote now"), "me"),)),
     )
 
 
-# On the web
+# Web page
 
 
 def page(
@@ -133,7 +149,10 @@ def page(
     group: Group,
     found: StatusLine | None,
 ) -> tuple[Block, ...]:
-    """`found`: what we know of the fingerprint that somebody looked for."""
+    """Render the web page with the verification result, instructions for checking it, and the latest entries.
+
+    Each item of `latest` is an entry with the labels of its actor and action.
+    """
     shows = Text("Who asked, answered and decided. Never who voted what before a poll closes.")
     hides = Text(
         "Something that was never entered. Personal data can be erased, and the fingerprints still fit."
@@ -158,14 +177,14 @@ def page(
             "This is the newest fingerprint. Keep it: then nobody can change unseen what is here now."
         )
         file = Link(Text("record.json"), MessageRef(ChannelRef.for_page(group.address), "record.json"))
-        again = Text(
+        instructions = Text(
             "Take {file}, and compare it on your own computer. You need not trust this page:", file=file
         )
         blocks += (
             Heading(Text("Check it yourself")),
             Paragraph(newest),
             Quote(Text("{fingerprint}", fingerprint=Code(_newest(result)))),
-            Paragraph(again),
+            Paragraph(instructions),
             Quote(Text("{command}", command=Code("convenor verify record.json --seen FINGERPRINT"))),
         )
     blocks.append(
@@ -183,11 +202,11 @@ def page(
     if latest:
         rows = tuple(
             (
-                Text("{n}", n=each.seq),
-                Text("{at}", at=ShortDateTime(each.at)),
-                Text("{what}: {who}, {subject}", what=what, who=who, subject=Code(each.subject)),
+                Text("{n}", n=audit_entry.seq),
+                Text("{at}", at=ShortDateTime(audit_entry.at)),
+                Text("{what}: {who}, {subject}", what=action, who=actor, subject=Code(audit_entry.subject)),
             )
-            for each, who, what in latest
+            for audit_entry, actor, action in latest
         )
         blocks += (Heading(Text("Latest entries")), Table((Text("Entry"), Text("When"), Text("What")), rows))
         if latest[0][0].seq - latest[-1][0].seq >= len(latest):

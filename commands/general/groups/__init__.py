@@ -1,4 +1,4 @@
-"""Groups: starting one, its channels and settings, its end."""
+"""Groups: creation, settings, channels and closing. Subfeatures: `subgroups` and `glossary`."""
 
 from __future__ import annotations
 

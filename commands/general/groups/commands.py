@@ -1,4 +1,4 @@
-"""The commands about groups, as people type them."""
+"""Declarations of the group commands."""
 
 from datetime import datetime
 from enum import StrEnum
@@ -45,7 +45,7 @@ PASTED = 64_000
 STAKEHOLDERS = 20
 
 HOME = "home"
-"""The kind of record that a group channel is."""
+"""The entity kind of a group's channel."""
 
 WHAT_FOR = Text("What is the group for?")
 CITY_HINT = Text("For example Nairobi. Deadlines follow its clock.")
@@ -65,7 +65,7 @@ class Manage(Command):
 
 
 class Rules(StrEnum):
-    """How a new group decides: our own charters, by their names."""
+    """The built-in charters that a new group can start with."""
 
     MAJORITY = "majority"
     CONSENT = "consent"
@@ -238,6 +238,8 @@ class Set(Command):
 
 
 class Change(StrEnum):
+    """A change to a group's list of channels."""
+
     ADD = "add"
     REMOVE = "remove"
 

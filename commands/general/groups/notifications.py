@@ -1,4 +1,4 @@
-"""Module."""
+"""Announcements in a group's channels, and inbox items about failed deliveries."""
 
 from __future__ import annotations
 
@@ -23,20 +23,23 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 FREED = "group freed"
-"""Tells a channel that an administrator freed it. Its subject is the group and the entry."""
+"""The notice that an administrator freed a channel. Its subject is "group id/audit entry number"."""
 
 ASKS: Final = "mailing list asked"
+"""The email that asks a mailing list for consent. Its subject is the list's address."""
 
 PUBLIC = "group public"
-"""Tells the channels of it. Its subject is the key of the group."""
+"""The notice that a group becomes public or private. Its subject is the group's key."""
 
 CLOSED = "group closed"
+"""The notice that a group was closed. Its subject is "group id/audit entry number"."""
 
 
 def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    group_id, _, entry = context.subject.partition("/")
+    """Render the notice that an administrator removed this channel from its group."""
+    group_id, _, entry_number = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
-    name = audit.find_personal_value(context.tx, group.id, int(entry), "name") or ""
+    name = audit.find_personal_value(context.tx, group.id, int(entry_number), "name") or ""
     text = Text(
         "{group} no longer meets here. {name}, an administrator, freed this channel.",
         group=group.name,
@@ -46,30 +49,45 @@ def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 
 
 def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The e-mail to the list."""
-    asked, web = mailing_lists.at_address(context.tx, context.subject), context.registry.web
-    if asked is None or web is None:
+    """Render the email that asks a mailing list whether a group may post there.
+
+    Returns:
+        None if the request no longer exists or the web adapter is not running.
+    """
+    request, web = mailing_lists.at_address(context.tx, context.subject), context.registry.web
+    if request is None or web is None:
         return None
-    group, by = (
-        people.get_group(context.tx, asked.group_id),
-        memberships.find_by_number(context.tx, asked.group_id, asked.by),
+    group, requester = (
+        people.get_group(context.tx, request.group_id),
+        memberships.find_by_number(context.tx, request.group_id, request.by),
     )
-    asks = Text("May a group post here?")  # What strangers typed stands inside, quoted.
-    what = Text(
+    # The subject is fixed. Untrusted text appears only in the body, in quotes.
+    subject = Text("May a group post here?")
+    purpose = Text(
         "The group “{group}” would send its questions, their results and a weekly post.", group=group.name
     )
-    who = Text("{who} asks for it.", who=by.name if by else "")
-    page = Text("Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={asked.code}")
-    line = Text("Or they type this in the group's chat: {line}", line=Code(f"/group allow {asked.code}"))
-    nobody = Text("If nobody agrees within 7 days, nothing more comes.")
+    requested_by = Text("{who} asks for it.", who=requester.name if requester else "")
+    web_instruction = Text(
+        "Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={request.code}"
+    )
+    chat_instruction = Text(
+        "Or they type this in the group's chat: {line}", line=Code(f"/group allow {request.code}")
+    )
+    expiry = Text("If nobody agrees within 7 days, nothing more comes.")
     return MessageContent(
-        (Paragraph(join_lines(what, who)), Paragraph(page), Paragraph(line), Paragraph(nobody)),
+        (
+            Paragraph(join_lines(purpose, requested_by)),
+            Paragraph(web_instruction),
+            Paragraph(chat_instruction),
+            Paragraph(expiry),
+        ),
         group.reader,
-        push=asks,
+        push=subject,
     )
 
 
 def public_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice that the group will have a public page, or no longer has one."""
     group = groups.by_key(context.tx, context.subject)
     if group is None:
         return None
@@ -79,44 +97,46 @@ def public_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 
 
 def closing_post(context: MessageContext[UnitOfWork]) -> MessageContent:
-    """The last post in the channels of a group."""
-    group_id, entry = map(int, context.subject.split("/"))
+    """Render the last message in the channels of a closed group, with the reason if one was given."""
+    group_id, entry_number = map(int, context.subject.split("/"))
     group, reason = (
         people.get_group(context.tx, group_id),
-        find_personal_value(context.tx, group_id, entry, "reason"),
+        find_personal_value(context.tx, group_id, entry_number, "reason"),
     )
-    why = (Paragraph(verbatim(reason)),) if reason else ()
-    return MessageContent((Paragraph(views.format_closed_notice(group)), *why), group.reader)
+    reason_blocks = (Paragraph(verbatim(reason)),) if reason else ()
+    return MessageContent((Paragraph(views.format_closed_notice(group)), *reason_blocks), group.reader)
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """One for each channel of a group that the person coordinates, where messages were given up."""
+    """Yield an inbox item for each channel with undelivered messages, in the groups that the caller coordinates."""
     if ctx.person.id is None:
         return
-    for mine in groups.list_for_person(ctx.tx, ctx.person.id):
-        if not mine.coordinates:
+    for group in groups.list_for_person(ctx.tx, ctx.person.id):
+        if not group.coordinates:
             continue
-        again = make_button(Text("Post again"), "group resend", mine.id)
-        for address, is_given_up, trouble in dead_letters.in_homes(ctx.tx, mine.id):
+        resend_button = make_button(Text("Post again"), "group resend", group.id)
+        for address, is_dead_letter, failure in dead_letters.in_homes(ctx.tx, group.id):
             channel = ChannelRef.parse(address)
-            gone = trouble in dead_letters.LOST and len(groups.list_channel_addresses(ctx.tx, mine.id)) > 1
-            buttons = (
-                *((_make_remove_button(mine.id, channel),) if gone else ()),
-                *((again,) if can_be_posted_again(trouble, is_given_up=is_given_up) else ()),
+            is_removable = (
+                failure in dead_letters.LOST and len(groups.list_channel_addresses(ctx.tx, group.id)) > 1
             )
-            text = explain(trouble, channel, ctx.tx.capabilities, is_given_up=is_given_up)
+            buttons = (
+                *((_make_remove_button(group.id, channel),) if is_removable else ()),
+                *((resend_button,) if can_be_posted_again(failure, is_given_up=is_dead_letter) else ()),
+            )
+            text = explain(failure, channel, ctx.tx.capabilities, is_given_up=is_dead_letter)
             yield InboxItem(
-                text, buttons, trouble=True, page=make_button(Text("Manage group"), "manage", mine.id)
+                text, buttons, trouble=True, page=make_button(Text("Manage group"), "manage", group.id)
             )
 
 
 def away(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Platforms that take no messages now, each once."""
+    """Yield an inbox item for each platform that is down and is used by a group that the caller coordinates."""
     if ctx.person.id is None:
         return
     for outage in outages.of_coordinator(ctx.tx, ctx.person.id):
-        silent = Bold(Text("{platform} does not answer.", platform=outage.platform))
-        text = Text("{problem} What I post there comes later.", problem=silent)
+        problem = Bold(Text("{platform} does not answer.", platform=outage.platform))
+        text = Text("{problem} What I post there comes later.", problem=problem)
         yield InboxItem(text, trouble=True, at_once=False, page=None)
 
 

@@ -1,4 +1,4 @@
-"""Module."""
+"""Permission checks for closing a group and for changing its channels."""
 
 from __future__ import annotations
 
@@ -14,12 +14,15 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 SHOWN = 5
-"""Polls that are not over, by name."""
+"""Open polls, and scheduled polls, that the error about unfinished polls names."""
 
 
 def check_channel(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError where the platform says that nothing can be posted in this channel, or we would not see who
-    leaves it."""
+    """Check that the bot can post in the request's channel and see who leaves it.
+
+    Raises:
+        CommandError: The bot cannot see the channel's members, or the channel is a forum.
+    """
     if permission := ctx.request.known.needs_to_see:
         raise CommandError(
             Text("I cannot see who is in this channel. Allow me: {permission}.", permission=permission)
@@ -29,12 +32,17 @@ def check_channel(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def may_close(ctx: CommandContext[UnitOfWork]) -> None:
-    """Only once all polls are over, and not against the will of those whom the members elected."""
+    """Check that the caller may close the group now.
+
+    Raises:
+        CommandError: A poll is open or scheduled, a vote on an office is pending, or the group has an
+            elected coordinator and the caller is not one.
+    """
     group = ctx.group
     unfinished = [
         poll
-        for state in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(ctx.tx, group.id, state, None, SHOWN)
+        for status in (PollStatus.OPEN, PollStatus.SCHEDULED)
+        for poll in polls.list_polls(ctx.tx, group.id, status, None, SHOWN)
     ]
     if unfinished:
         names = join_and(*(Code(poll.short) for poll in unfinished))
@@ -43,9 +51,9 @@ def may_close(ctx: CommandContext[UnitOfWork]) -> None:
             buttons=(make_button(Text("Show polls"), "poll list", group.id),),
         )
     offices.require_no_pending_vote(ctx)
-    seat = memberships.find_member(ctx.tx, ctx.membership.id)
+    member = memberships.find_member(ctx.tx, ctx.membership.id)
     if offices.has_elected_coordinator(ctx.tx, group.id) and not (
-        seat and offices.has_mandate(seat, ctx.now) and seat.role is Role.COORDINATOR
+        member and offices.has_mandate(member, ctx.now) and member.role is Role.COORDINATOR
     ):
         raise permission_denied(
             Text("The members have elected a coordinator. Only an elected coordinator can close the group.")
@@ -53,5 +61,8 @@ def may_close(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def can_free_channel(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """An administrator of the server or workspace can free a channel."""
+    """Return whether the caller may run the channel command because they administer the workspace.
+
+    This lets an administrator remove a channel from a group that they do not coordinate.
+    """
     return path == commands.Home.path and ctx.request.known.administrator

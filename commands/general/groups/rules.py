@@ -1,4 +1,4 @@
-"""How a list of stakeholder groups may change, and which addresses a group can have on the web."""
+"""Rules for changing a group's stakeholder groups, and for the address of its web page."""
 
 from __future__ import annotations
 
@@ -13,22 +13,24 @@ from bot.i18n.input_words import keyword_set
 from storage.groups.groups import StakeholderGroup
 
 _NONE: Final = keyword_set("none no")
-"""Typed for a list without any."""
+"""Input that means an empty list."""
 
 
 @frozen
 class Placed:
-    """A stakeholder group as it shall stand, in the order of the list. `old` None: a new one."""
+    """A stakeholder group as it will be after a change."""
 
     old: StakeholderGroup | None
+    """The stored stakeholder group, or None if it is new."""
     name: str
 
 
 @frozen
 class Plan:
-    """What a new list of stakeholder groups changes, and all that is wrong with it."""
+    """The changes that a new list of stakeholder groups implies, and any validation errors."""
 
     placed: tuple[Placed, ...]
+    """The stakeholder groups after the change, in order."""
     dropped: tuple[StakeholderGroup, ...]
     faults: tuple[LazyText, ...]
 
@@ -36,33 +38,48 @@ class Plan:
 def plan(
     standing: Sequence[StakeholderGroup], wanted: Sequence[str], fold: Callable[[str], str], most: int
 ) -> Plan:
-    """The list `wanted` in place of what stands; `old > new` renames. Nobody loses their place by a new list: a
-    stakeholder group with seats is never dropped. `fold` makes names comparable; `most` are the letters of one."""
+    """Compare a new list of stakeholder groups with the current one.
+
+    Removing a stakeholder group that has members is an error, so that nobody loses their membership.
+
+    Args:
+        current: The stored stakeholder groups, including closed ones.
+        wanted: The new names in order. An item "old > new" renames a stakeholder group.
+        normalize: Makes names comparable.
+        max_length: The longest allowed name, in characters.
+    """
     if len(wanted) == 1 and fold(wanted[0]) in _NONE:
         wanted = ()
-    known = {each.folded: each for each in standing}
-    placed: dict[str, Placed] = {}
-    faults: list[LazyText] = []
+    by_name = {stakeholder.folded: stakeholder for stakeholder in standing}
+    planned: dict[str, Placed] = {}
+    errors: list[LazyText] = []
     for item in wanted:
         before, arrow, after = (part.strip() for part in item.partition(">"))
-        name, old = after if arrow else before, known.get(fold(before))
-        if why := _unfit(item, name if fold(name) else "", old, known.get(fold(name)), most):
-            faults.append(why)
-        elif fold(name) in placed:
-            faults.append(Text("“{name}” is in the list twice.", name=name))
+        name, existing = after if arrow else before, by_name.get(fold(before))
+        if error := _unfit(item, name if fold(name) else "", existing, by_name.get(fold(name)), most):
+            errors.append(error)
+        elif fold(name) in planned:
+            errors.append(Text("“{name}” is in the list twice.", name=name))
         else:
-            placed[fold(name)] = Placed(old, name)
-    kept = {each.old.id for each in placed.values() if each.old}
-    dropped = tuple(each for each in standing if not each.closed and each.id not in kept)
+            planned[fold(name)] = Placed(existing, name)
+    kept_ids = {stakeholder.old.id for stakeholder in planned.values() if stakeholder.old}
+    removed = tuple(
+        stakeholder for stakeholder in standing if not stakeholder.closed and stakeholder.id not in kept_ids
+    )
     return Plan(
-        tuple(placed.values()), dropped, tuple(faults or (_occupied(each) for each in dropped if each.seats))
+        tuple(planned.values()),
+        removed,
+        tuple(errors or (_occupied(stakeholder) for stakeholder in removed if stakeholder.seats)),
     )
 
 
 def _unfit(
     item: str, name: str, old: StakeholderGroup | None, taken: StakeholderGroup | None, most: int
 ) -> Text | None:
-    """Why an item of the list cannot be. It gives `name` to the `old` one, or to a new one; `taken` has it now."""
+    """Return the error for an item of the list, or None if it is valid.
+
+    The item gives `name` to `existing`, or to a new stakeholder group. `same_name` currently has that name.
+    """
     if not name or ">" in name:
         example = Code(Text("old name > new name"))
         return Text("“{item}” is no name. To rename one write {example}.", item=item, example=example)
@@ -111,16 +128,16 @@ _ADDRESS = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
 
 
 def address_of(name: str) -> str:
-    """The address on the web that a name suggests: "harmattan-wg"."""
-    plain = unicodedata.normalize("NFKD", name.casefold())
+    """Derive a URL slug from a group's name, such as "harmattan-wg" from "Harmattan WG"."""
+    decomposed = unicodedata.normalize("NFKD", name.casefold())
     letters = "".join(
         letter if letter.isascii() and letter.isalnum() else " "
-        for letter in plain
+        for letter in decomposed
         if letter.isprintable() and not unicodedata.combining(letter)
     )
     return "-".join(letters.split())[:40].strip("-")
 
 
 def is_address(typed: str) -> bool:
-    """Whether a group can have this address."""
+    """Return whether a text is a well-formed slug for a group's page and is not a reserved URL path."""
     return re.fullmatch(_ADDRESS, typed) is not None and typed not in _RESERVED

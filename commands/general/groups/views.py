@@ -1,4 +1,4 @@
-"""What people see of groups: one as a whole, lists, settings."""
+"""Rendering of groups, their settings and their channels."""
 
 from __future__ import annotations
 
@@ -31,25 +31,30 @@ from bot.rendering.role_labels import seat_words
 from storage.groups.groups import JoinedGroup
 
 MOST_GROUPS = 25
-"""A menu on Discord has room for so many."""
+"""The most options that a select menu can have on Discord."""
 
 
 def created(group: Group, known: PlatformInfo, people: int | None) -> Reply:
-    """`known` says what we may do here. `people`: how many can vote, where that comes with a role."""
-    name, mark = Bold(Text("{group} is ready.", group=group.name)), group.mark
-    zone, language = TimezoneCity(group.zone), get_native_name(group.language)
+    """Render the reply to creating a group.
+
+    `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
+    """
+    ready, group_payload = Bold(Text("{group} is ready.", group=group.name)), group.mark
+    timezone, language = TimezoneCity(group.zone), get_native_name(group.language)
     buttons = (
-        Button(Text("Ask a first question"), "poll open", mark, ButtonStyle.PRIMARY),
-        Button(Text("Add people"), "member add", mark),
-        *make_inverse_buttons("group close", *mark),
+        Button(Text("Ask a first question"), "poll open", group_payload, ButtonStyle.PRIMARY),
+        Button(Text("Add people"), "member add", group_payload),
+        *make_inverse_buttons("group close", *group_payload),
     )
-    who: LazyText = Text("{ready} Everybody here can join now.", ready=name)
+    summary: LazyText = Text("{ready} Everybody here can join now.", ready=ready)
     if people is not None:
-        who = Plural("{ready} {n} person can vote.", "{ready} {n} people can vote.", ready=name, n=people)
+        summary = Plural(
+            "{ready} {n} person can vote.", "{ready} {n} people can vote.", ready=ready, n=people
+        )
     return Reply(
         (
-            Paragraph(who),
-            Paragraph(Text("Time zone: {zone}. Language: {language}.", zone=zone, language=language)),
+            Paragraph(summary),
+            Paragraph(Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language)),
             *not_allowed_here(known),
             ButtonRow(buttons),
         )
@@ -57,7 +62,7 @@ def created(group: Group, known: PlatformInfo, people: int | None) -> Reply:
 
 
 def not_allowed_here(known: PlatformInfo) -> tuple[Block, ...]:
-    """Where the platform says that nothing can be posted here, or that the group's card cannot be pinned."""
+    """Render a warning if the bot cannot post or pin messages in the channel."""
     if known.lacks:
         text = Text("I cannot write in this channel yet. Allow me: {permissions}.", permissions=known.lacks)
         return (Paragraph(text),)
@@ -70,7 +75,10 @@ def not_allowed_here(known: PlatformInfo) -> tuple[Block, ...]:
 
 
 def group(shown: Group, about: str, facts: Sequence[LazyText], *, joins: bool) -> Reply:
-    """The group, for members and others. `facts`: how it decides, and what is open. `joins`: the reader can join."""
+    """Render the overview of a group, for members and non-members.
+
+    `summary_lines` say how the group decides and what is open. They are omitted for a closed group.
+    """
     blocks: list[Block] = [Heading(verbatim(shown.name))]
     if about:
         blocks.append(Paragraph(verbatim(about)))
@@ -80,28 +88,28 @@ def group(shown: Group, about: str, facts: Sequence[LazyText], *, joins: bool) -
         blocks += map(Paragraph, facts)
         if joins:
             blocks.append(ButtonRow((make_button(Text("Join"), "member join", shown.id),)))
-    work = (
+    work_buttons = (
         make_button(Text("Show polls"), "poll list", shown.id),
         make_button(Text("Show actions"), "action list", shown.id),
         make_button(Text("Decisions"), "decision list", shown.id),
         make_button(Text("Who facilitates"), "rota next", shown.id),
     )
-    more = (
+    other_buttons = (
         make_button(Text("Members"), "member list", shown.id),
         make_button(Text("How we decide"), "group charter", shown.id),
         make_button(Text("Balance"), "report balance", shown.id),
         Button(Text("All groups"), "group list"),
     )
-    return Reply((*blocks, ButtonRow(work), ButtonRow(more)))
+    return Reply((*blocks, ButtonRow(work_buttons), ButtonRow(other_buttons)))
 
 
 def unchecked(about: str) -> LazyText:
-    """What a group says of itself, for the public. Any group can call itself "Board of ICANN"."""
+    """Mark a group's name or description as unverified, since any group can call itself "Board of ICANN"."""
     return with_badge(about, Text("name chosen by the group"))
 
 
 def decides(members: int, rules: Charter) -> LazyText:
-    """12 members decide by simple majority."""
+    """Return a sentence such as "12 members decide by simple majority"."""
     match rules.preset:
         case "majority":
             return Plural(
@@ -128,17 +136,19 @@ def decides(members: int, rules: Charter) -> LazyText:
 
 
 def groups(mine: Sequence[JoinedGroup], public: Sequence[Group]) -> tuple[Block, ...]:
-    """Somebody's own groups, and one page of the public ones, with a menu to open them."""
+    """Render the caller's groups and one page of public groups, with a menu to open them."""
     blocks: list[Block] = []
     if mine:
-        rows = tuple((verbatim(one.name), _place(one)) for one in mine[:MOST_GROUPS])
+        rows = tuple((verbatim(group.name), _place(group)) for group in mine[:MOST_GROUPS])
         blocks += [Heading(Text("Your groups")), FieldList(rows)]
     else:
         blocks.append(Paragraph(Text("You are in no group yet.")))
     if public:
-        label, names = Bold(Text("Public groups here:")), join_and(*(each.name for each in public))
+        label, names = Bold(Text("Public groups here:")), join_and(*(group.name for group in public))
         blocks.append(Paragraph(Text("{label} {groups}", label=label, groups=names)))
-    options = [SelectOption(verbatim(each.name), str(each.id)) for some in (mine, public) for each in some]
+    options = [
+        SelectOption(verbatim(group.name), str(group.id)) for section in (mine, public) for group in section
+    ]
     if options:
         blocks.append(Select(Text("Show a group"), "group show", (), "group", tuple(options[:MOST_GROUPS])))
     return tuple(blocks)
@@ -154,26 +164,32 @@ def _place(one: JoinedGroup) -> LazyText:
 
 
 def settings(group: Group, places: LazyText | None) -> Reply:
-    zone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.zone))
-    public: LazyText = Text("none", context="public page")
+    """Render a group's language, time zone, public page and seat limits, with buttons to change them."""
+    timezone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.zone))
+    visibility: LazyText = Text("none", context="public page")
     if group.public_from is not None:
-        public = Text("{address}, from {day}", address=group.address, day=ShortDay(group.public_from))
+        visibility = Text("{address}, from {day}", address=group.address, day=ShortDay(group.public_from))
     rows = (
-        (Text("Language"), Text("{language}. {zone}", language=get_native_name(group.language), zone=zone)),
-        (Text("Public page"), public),
+        (
+            Text("Language"),
+            Text("{language}. {zone}", language=get_native_name(group.language), zone=timezone),
+        ),
+        (Text("Public page"), visibility),
         *(((Text("Places"), places),) if places else ()),
     )
-    change = make_button(Text("Change settings"), "group set", group.id, window="yes")
-    turned = {"public": "no", "window": "yes"} if group.public_from else {"public": "yes"}
-    publish = make_button(Text("Public page"), "group set", group.id, **turned)
-    return Reply((Heading(Text("Settings of the group")), FieldList(rows), ButtonRow((change, publish))))
+    change_button = make_button(Text("Change settings"), "group set", group.id, window="yes")
+    toggle_arguments = {"public": "no", "window": "yes"} if group.public_from else {"public": "yes"}
+    publish_button = make_button(Text("Public page"), "group set", group.id, **toggle_arguments)
+    return Reply(
+        (Heading(Text("Settings of the group")), FieldList(rows), ButtonRow((change_button, publish_button)))
+    )
 
 
 def changed(rows: Iterable[tuple[LazyText, LazyText]], undo: Sequence[Button]) -> Reply:
-    """What was changed, and what it is now."""
-    settings = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
+    """Render the label and new value of each setting that was changed."""
+    lines = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
     return Reply(
-        (StatusLine(Text("Saved:"), join_lines(*settings)), *((ButtonRow(tuple(undo)),) if undo else ()))
+        (StatusLine(Text("Saved:"), join_lines(*lines)), *((ButtonRow(tuple(undo)),) if undo else ()))
     )
 
 
@@ -182,16 +198,17 @@ def changed(rows: Iterable[tuple[LazyText, LazyText]], undo: Sequence[Button]) -
 
 @frozen
 class Channel:
-    """A channel of a group. `name` is what its platform called it when it was added; it may be empty."""
+    """A channel of a group, as it is shown in lists and menus."""
 
     ref: ChannelRef
     name: str
+    """The channel's name on its platform when it was added. It may be empty."""
     key: str
-    """What a button says, since an address may be too long for one."""
+    """The identifier used in buttons, because an address may be too long for a payload."""
 
     @property
     def words(self) -> Text:
-        """#wsis (Slack)"""
+        """The display name, such as "#wsis (Slack)", or the address of a mailing list."""
         if self.ref.is_mailing_list:
             return verbatim(self.ref.channel)
         name = verbatim(f"#{self.name}") if self.name else Text("{channel}", channel=self.ref)
@@ -199,10 +216,10 @@ class Channel:
 
 
 def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool) -> Reply:
-    """`adds`: the channel where we are could become one of them. `mails`: so could a mailing list."""
+    """Render a group's channels, with controls to add or remove one."""
     blocks: list[Block] = [Heading(Text("Channels"))]
     if shown:
-        blocks.append(Paragraph(Text("{channels}", channels=join_and(*(each.words for each in shown)))))
+        blocks.append(Paragraph(Text("{channels}", channels=join_and(*(channel.words for channel in shown)))))
         blocks.append(Paragraph(Text("Polls and results appear in each of them.")))
     else:
         blocks.append(
@@ -217,9 +234,9 @@ def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool)
         )
     if buttons:
         blocks.append(ButtonRow(tuple(buttons)))
-    if options := tuple(SelectOption(each.words, each.key) for each in shown):
-        remove = (*group.mark, ("change", "remove"))
-        blocks.append(Select(Text("Remove a channel"), "group home", remove, "home", options))
+    if options := tuple(SelectOption(channel.words, channel.key) for channel in shown):
+        remove_payload = (*group.mark, ("change", "remove"))
+        blocks.append(Select(Text("Remove a channel"), "group home", remove_payload, "home", options))
     return Reply(tuple(blocks))
 
 
@@ -227,11 +244,13 @@ def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool)
 
 
 def format_closed_notice(group: Group) -> Text:
+    """Return the sentence which says that a group is closed."""
     closed = Bold(Text("{group} is closed.", group=group.name))
     return Text("{closed} Its record can still be read.", closed=closed)
 
 
 def format_public_notice(since: datetime) -> Text:
+    """Return the sentence which says from when a group's work is public."""
     return Text(
         "From {day}, everybody on the web can read your decisions, polls and actions.", day=ShortDay(since)
     )

@@ -1,0 +1,1 @@
+"""Connections to other tools: API tokens, webhooks and outside recipients."""

@@ -1,4 +1,4 @@
-"""Members: joining, adding people, roles, absences, substitutes, linked accounts."""
+"""Members: joining, roles, invitations, absences, alternates and linked accounts."""
 
 from __future__ import annotations
 
@@ -80,17 +80,19 @@ feature = Feature[UnitOfWork](
         Job(commands.FINALIZE_REMOVAL_JOB, commands.REMOVED, jobs.finalize_removal),
     ),
     entities=(
-        Lookup(commands.REMOVED, lookup.find_removed, lookup.suggest_removed, lambda seat: f"#{seat.number}"),
+        Lookup(
+            commands.REMOVED, lookup.find_removed, lookup.suggest_removed, lambda member: f"#{member.number}"
+        ),
         Lookup(
             commands.STAKEHOLDER,
             lookup.find_stakeholder,
             lookup.suggest_stakeholders,
-            lambda found: str(found.name),
+            lambda stakeholder: str(stakeholder.name),
         ),
         Lookup(
             commands.INVITED,
             lookup.find_group,
-            lambda ctx, typed, suits: (),
+            lambda ctx, text, is_eligible: (),
             lambda group: str(group.id),
         ),
         Lookup(

@@ -1,4 +1,4 @@
-"""The commands about members, as people type them."""
+"""Declarations of the member commands."""
 
 from datetime import datetime
 from enum import StrEnum
@@ -45,11 +45,10 @@ FINALIZE_REMOVAL_JOB: Final = "member gone"
 
 
 REASON = 1000
-"""Characters of a reason at most."""
 PASTED = 64_000
-"""Characters of a pasted list at most: 1,000 lines of some 60."""
+"""The maximum length of a pasted list, enough for 1,000 lines of about 60 characters."""
 STAKEHOLDER = "stakeholder"
-"""The kind of record that a stakeholder group is."""
+"""The entity kind of a stakeholder group."""
 
 _stakeholder = EntityParam(
     STAKEHOLDER, description=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
@@ -84,7 +83,7 @@ _until = DateTimeParam(
 
 
 class OwnRole(StrEnum):
-    """What one can be without being given it."""
+    """The roles that members can choose for themselves."""
 
     MEMBER = "member"
     OBSERVER = "observer"
@@ -217,6 +216,7 @@ class Invite(Command):
 
 
 INVITED = "invited people"
+"""The entity kind of the group whose invitations a job sends."""
 
 
 class ConfirmMember(Command):
@@ -339,7 +339,7 @@ class Remove(Command):
 
 
 REMOVED = "removed seat"
-"""The kind of record that a seat is which a coordinator ended a short time ago."""
+"""The entity kind of a membership that a coordinator has recently ended."""
 
 
 class Restore(Command):
@@ -437,7 +437,6 @@ class Leave(Command):
 
 
 STATEMENT = 2000
-"""Characters of a statement at most."""
 
 
 class Declare(Command):
@@ -468,6 +467,8 @@ class Declare(Command):
 
 
 class AlternateChange(StrEnum):
+    """The steps in agreeing on an alternate, and in ending the agreement."""
+
     ASK = "ask"
     ACCEPT = "accept"
     DECLINE = "decline"
@@ -502,7 +503,7 @@ class Alternate(Command):
 
 
 ACCOUNT = "linked account"
-"""The kind of record that an account is which was linked to its person's first one."""
+"""The entity kind of an account that was linked to a person's first account."""
 
 
 class Link(Command):

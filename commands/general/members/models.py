@@ -1,4 +1,4 @@
-"""Module."""
+"""Values that describe memberships before they are saved."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from storage.members.memberships import Member
 
 @frozen
 class MembershipRequest:
-    """The seat that somebody shall have."""
+    """The stakeholder group, role and other details that a new or updated membership should have."""
 
     stakeholder: StakeholderGroup | None
     role: Role
@@ -21,22 +21,24 @@ class MembershipRequest:
     affiliation: str = ""
     votes: bool = True
     held_by: str = ""
-    """The role or user group by which they shall have it."""
+    """The platform role or user group on which the membership depends, or "" if there is none."""
     until: datetime | None = None
-    """The last day of their term."""
+    """The last day of the term of office, or None if the term has no end."""
 
 
 @frozen
 class Planned:
-    """Somebody on a pasted list. Nobody we know has neither account nor person. `seat` is the one that they have, or
-    had."""
+    """A person from a pasted list, with the membership that the list gives them."""
 
     who: PersonRef
+    """A stranger has neither an account nor a person id."""
     wish: MembershipRequest
     seat: Member | None
+    """Their current or most recent membership, or None if they never had one."""
     address: str = ""
     language: str = ""
 
     @property
     def is_only_name(self) -> bool:
+        """Whether the entry has neither an email address nor a chat account."""
         return not self.address and self.who.account is None

@@ -1,4 +1,4 @@
-"""What people are told about memberships: who waits to be let in, and who added or removed them."""
+"""Emails, channel announcements and inbox items about memberships."""
 
 from __future__ import annotations
 
@@ -46,105 +46,121 @@ from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
 APPOINTED = "coordinator appointed"
-"""Tells the channels what nobody should do in silence. Its subject: the group, the entry, the participant."""
+"""The message kind that announces an administrator's appointment of a coordinator.
+
+Its subject is the group's id, the audit entry's number and the participant.
+"""
 NEVER_BELONGED = "members voided"
-"""The same about people whose votes were taken out. Its subject: the group, who did it, and the participants."""
+"""The message kind that announces a removal which also voided votes.
+
+Its subject is the group's id, the actor and the removed participants.
+"""
 TOLD_FOR = NEW_WINDOW
-"""How long somebody is told that they were removed."""
+"""How long the inbox shows that others have changed or ended a person's membership."""
 
 
 SHOWN = 3
-"""People who wait, each with buttons in the inbox. More are counted."""
+"""The number of requests to join that are shown one by one. More are shown as a count."""
 
 
 INVITATION_EMAIL = "invitation"
-"""The message to somebody who is invited; its subject is the group and the participant."""
+"""The message kind of an invitation. Its subject is the group's id and the participant."""
 
 
 CLAIM_EMAIL = "same person"
-"""The message to the invited address; its subject is the group and the participant who joined in a chat."""
+"""The message kind that asks an invited address to confirm a chat account.
+
+Its subject is the group's id and the participant who joined in the chat.
+"""
 
 
 USED = "member linked"
-"""The message to the account whose code was used; its subject is the account that was linked by it."""
+"""The message kind that tells an account that its link code was used. Its subject is the new account."""
 
 
 _GUIDE = Text("guide", context="role")
 
 
 def about_waiting(ctx: CommandContext[UnitOfWork], number: int) -> list[str]:
-    """Each coordinator hears that somebody wants to join. Returns their names."""
+    """Notify the other coordinators that a participant awaits their review, and return their names."""
     coordinators = [
-        each for each in memberships.list_coordinators(ctx.tx, ctx.group.id) if each.number != number
+        other for other in memberships.list_coordinators(ctx.tx, ctx.group.id) if other.number != number
     ]
     for coordinator in coordinators:
         delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)
-    return [each.name for each in coordinators]
+    return [other.name for other in coordinators]
 
 
 def post(ctx: CommandContext[UnitOfWork], kind: str, number: int, entry: int) -> None:
-    """In all channels of the group: about a participant, with what the entry of the record holds."""
-    for home in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{entry}/{number}", home, ctx.now)
+    """Queue a message about a participant and the audit entry numbered `seq` for each of the group's channels."""
+    for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{entry}/{number}", channel, ctx.now)
 
 
 def never_belonged(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the announcement that people were removed and that their votes in open polls no longer count."""
     group_id, *numbers = map(int, context.subject.split("/"))
-    found = (memberships.find_latest_by_number(context.tx, group_id, number) for number in numbers)
-    by, *names = (seat.name for seat in found if seat is not None)
+    members = (memberships.find_latest_by_number(context.tx, group_id, number) for number in numbers)
+    actor, *names = (member.name for member in members if member is not None)
     group = people.get_group(context.tx, group_id)
-    text = Text("{by} removed {names}, who never belonged here.", by=by, names=member_views.some(names))
-    counted = Text("Open polls are counted without these votes.")
-    return MessageContent((StatusLine(text, counted),), group.reader)
+    text = Text("{by} removed {names}, who never belonged here.", by=actor, names=member_views.some(names))
+    consequence = Text("Open polls are counted without these votes.")
+    return MessageContent((StatusLine(text, consequence),), group.reader)
 
 
 def coordinator_appointed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the announcement that an administrator appointed a coordinator, unless the names were erased."""
     group_id, seq, number = map(int, context.subject.split("/"))
     member = memberships.find_latest_by_number(context.tx, group_id, number)
-    by = audit.find_personal_value(context.tx, group_id, seq, "administrator")
-    if member is None or by is None:
+    administrator = audit.find_personal_value(context.tx, group_id, seq, "administrator")
+    if member is None or administrator is None:
         return None
     group = people.get_group(context.tx, group_id)
     text = Text(
         "{who} coordinates {group} now. {by}, an administrator, decided this.",
         who=Bold(member.name),
         group=group.name,
-        by=by,
+        by=administrator,
     )
     return MessageContent((Paragraph(text),), group.reader)
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """People who want to join the groups that the person coordinates, and what others did with the person's own
-    membership."""
+    """Yield the caller's inbox items about memberships.
+
+    These are requests and unreachable members in the groups that they coordinate, and recent changes that
+    others made to their own memberships.
+    """
     tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    own = groups.list_for_person(tx, person_id)
-    for mine in own:
-        if mine.coordinates:
-            yield from _list_join_items(ctx, mine)
-            yield from _list_unreachable_items(ctx, mine)
-    for seat in memberships.changed_by_others(tx, person_id, ctx.now - TOLD_FOR):
-        group = people.get_group(tx, seat.group_id)
-        if seat.until is not None and any(mine.id == group.id and mine.is_present for mine in own):
-            continue  # They are back.
-        if seat.until is not None:
-            ended = audit.latest_of_kind(tx, group.id, f"#{seat.number}", "member.removed")
-            reason = audit.find_personal_value(tx, group.id, ended.seq, "reason") if ended else None
-            if seat.pending:
+    own_groups = groups.list_for_person(tx, person_id)
+    for joined in own_groups:
+        if joined.coordinates:
+            yield from _list_join_items(ctx, joined)
+            yield from _list_unreachable_items(ctx, joined)
+    for member in memberships.changed_by_others(tx, person_id, ctx.now - TOLD_FOR):
+        group = people.get_group(tx, member.group_id)
+        if member.until is not None and any(
+            other.id == group.id and other.is_present for other in own_groups
+        ):
+            continue  # They have joined again.
+        if member.until is not None:
+            entry = audit.latest_of_kind(tx, group.id, f"#{member.number}", "member.removed")
+            reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
+            if member.pending:
                 yield InboxItem(Text("{group} did not let you in.", group=Bold(group.name)), page=None)
                 continue
-            gone = Text(
+            text = Text(
                 "You are no longer a member of {group}: {reason}", group=Bold(group.name), reason=reason or ""
             )
-            yield InboxItem(gone, page=None)
-        elif seat.answered_at is not None:
-            need = member_views.was_answered(group, seat)
-            yield _with_guide(tx, seat, need) if seat.since > ctx.now - TOLD_FOR else need
+            yield InboxItem(text, page=None)
+        elif member.answered_at is not None:
+            item = member_views.was_answered(group, member)
+            yield _with_guide(tx, member, item) if member.since > ctx.now - TOLD_FOR else item
         else:
-            by = memberships.find_by_number(tx, seat.group_id, seat.added_by)
-            yield _with_guide(tx, seat, member_views.was_added(group, by.name if by else ""))
+            inviter = memberships.find_by_number(tx, member.group_id, member.added_by)
+            yield _with_guide(tx, member, member_views.was_added(group, inviter.name if inviter else ""))
 
 
 def _with_guide(tx: UnitOfWork, seat: Member, need: InboxItem) -> InboxItem:
@@ -153,142 +169,158 @@ def _with_guide(tx: UnitOfWork, seat: Member, need: InboxItem) -> InboxItem:
 
 
 def _list_join_items(ctx: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
-    """For the inbox of somebody who coordinates the group. A crowd is one line."""
-    here = memberships.waiting(ctx.tx, mine.id)
-    strangers = sum(seat.pending for seat in here)
-    joined = (
+    """Yield a coordinator's items for requests in a group. Many requests to join are combined into one."""
+    awaiting = memberships.waiting(ctx.tx, mine.id)
+    pending_count = sum(member.pending for member in awaiting)
+    surge_count = (
         count_join_surge(ctx.tx, mine.id, mine.stage, ctx.now)
-        if strangers and groups.has_chat(ctx.tx, mine.id)
+        if pending_count and groups.has_chat(ctx.tx, mine.id)
         else 0
     )
-    if joined or strangers > SHOWN:
-        yield admission_views.crowd(mine, joined) if joined else admission_views.many(mine, strangers)
-        here = [seat for seat in here if not seat.pending]
-    yield from list_review_items(ctx, here, mine.name)
+    if surge_count or pending_count > SHOWN:
+        yield (
+            admission_views.crowd(mine, surge_count)
+            if surge_count
+            else admission_views.many(mine, pending_count)
+        )
+        awaiting = [member for member in awaiting if not member.pending]
+    yield from list_review_items(ctx, awaiting, mine.name)
 
 
 def list_review_items(
     ctx: CommandContext[UnitOfWork], waiting: Iterable[Member], group: str = ""
 ) -> Iterator[InboxItem]:
-    for seat in waiting:
-        listed = listed_as(ctx, seat)
-        if seat.asked_role:
-            yield member_views.asks(group, seat)
-        elif seat.pending or listed is not None:
+    """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
+    for member in waiting:
+        listed = listed_as(ctx, member)
+        if member.asked_role:
+            yield member_views.asks(group, member)
+        elif member.pending or listed is not None:
             yield admission_views.waits(
-                group, seat, get_email_address(ctx.tx, ctx.web, seat), listed, _together(ctx, seat)
+                group, member, get_email_address(ctx.tx, ctx.web, member), listed, _together(ctx, member)
             )
 
 
 def _together(ctx: CommandContext[UnitOfWork], seat: Member) -> int:
-    """How many people asked today from the connection of somebody who comes by the web."""
-    known = linking.list_accounts(ctx.tx, seat.person_id) if ctx.web is not None and seat.pending else ()
-    return max((ctx.web.asked_together(each) for each in known if ctx.web), default=0)
+    """Count today's requests to join from the same network as this member's request on the web."""
+    accounts = linking.list_accounts(ctx.tx, seat.person_id) if ctx.web is not None and seat.pending else ()
+    return max((ctx.web.asked_together(account) for account in accounts if ctx.web), default=0)
 
 
 def _list_unreachable_items(ctx: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
-    """For the inbox of somebody who coordinates the group: a single line, however many there are."""
-    people = notifications.members_not_reached(ctx.tx, mine.id)
-    if not people:
+    """Yield at most one item for a coordinator about the members whom email does not reach."""
+    unreachable = notifications.members_not_reached(ctx.tx, mine.id)
+    if not unreachable:
         return
-    here = memberships.invited(ctx.tx, mine.id)
-    waiting = any(seat.invitation == InvitationStatus.WAITING for seat in here)
-    expected = {seat.number for seat in here}
-    if len(people) == 1:
-        ((number, name),) = people
-        yield pending_views.one_unreached(mine.id, number, name, is_invited=number in expected)
+    invited = memberships.invited(ctx.tx, mine.id)
+    has_unsent = any(member.invitation == InvitationStatus.WAITING for member in invited)
+    invited_numbers = {member.number for member in invited}
+    if len(unreachable) == 1:
+        ((number, name),) = unreachable
+        yield pending_views.one_unreached(mine.id, number, name, is_invited=number in invited_numbers)
     else:
-        yield pending_views.unreached(mine.id, len(people), stopped=waiting)
+        yield pending_views.unreached(mine.id, len(unreachable), stopped=has_unsent)
 
 
 def list_alternate_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """People who were asked to be a substitute, and have not answered."""
+    """Yield an inbox item for each unanswered request that the caller be somebody's alternate."""
     if ctx.person.id is None:
         return
     for request in alternates.asked(ctx.tx, ctx.person.id):
         group = people.get_group(ctx.tx, request.group_id)
-        who_asks = f"#{request.participant}"
-        accept = make_button(Text("Accept"), Alternate.path, group.id, who=who_asks, change="accept")
-        decline = make_button(Text("Decline"), Alternate.path, group.id, who=who_asks, change="decline")
+        requester = f"#{request.participant}"
+        accept = make_button(Text("Accept"), Alternate.path, group.id, who=requester, change="accept")
+        decline = make_button(Text("Decline"), Alternate.path, group.id, who=requester, change="decline")
         text = Text(
             "{name} asks you to vote for them in {group} when they cannot.",
             name=Bold(request.name),
             group=group.name,
         )
         yield InboxItem(
-            text, (accept, decline), page=make_button(Text("Details"), "member show", group.id, who=who_asks)
+            text, (accept, decline), page=make_button(Text("Details"), "member show", group.id, who=requester)
         )
 
 
 def list_conflict_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Polls that a facilitator should hand over to another."""
+    """Yield an inbox item for each poll that the caller should reassign because they declared an interest."""
     if ctx.person.id is None:
         return
-    here = ctx.group_or_none.id if ctx.group_or_none else None
+    current_group_id = ctx.group_or_none.id if ctx.group_or_none else None
     for poll in interests.to_hand_over(ctx.tx, ctx.person.id):
         text = Text(
             "{problem} Hand it over: {question}",
             problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short))),
             question=poll.question,
         )
-        hand_over = make_button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
-        elsewhere = poll.group if poll.group_id != here else ""
+        reassign = make_button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
+        other_group_name = poll.group if poll.group_id != current_group_id else ""
         yield InboxItem(
-            with_group_name(elsewhere, text),
-            (replace(hand_over, style=ButtonStyle.PRIMARY),),
+            with_group_name(other_group_name, text),
+            (replace(reassign, style=ButtonStyle.PRIMARY),),
             key=f"{poll.key} interest",
             page=poll.short,
         )
 
 
 def _find_first_poll(tx: UnitOfWork, seat: Member) -> Poll | None:
-    """The question on which they can vote that closes first."""
+    """Return the poll of this group that closes first among those in which the member can vote."""
     to_vote_on, _ = polls.open_for(tx, seat.person_id)
     return next((poll for poll in to_vote_on if poll.group_id == seat.group_id), None)
 
 
 def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The e-mail. Not to those who have come meanwhile, or do not want to."""
+    """Render an invitation email, or return None if it was answered or the group has closed in the meantime."""
     tx, web = context.tx, context.registry.web
     group_id, number = map(int, context.subject.split("/"))
-    seat, group = memberships.find_by_number(tx, group_id, number), people.get_group(tx, group_id)
-    by = memberships.find_by_number(tx, group_id, seat.added_by) if seat is not None else None
-    if seat is None or by is None or not seat.invitation or group.stage is GroupStatus.CLOSED or web is None:
+    member, group = memberships.find_by_number(tx, group_id, number), people.get_group(tx, group_id)
+    inviter = memberships.find_by_number(tx, group_id, member.added_by) if member is not None else None
+    if (
+        member is None
+        or inviter is None
+        or not member.invitation
+        or group.stage is GroupStatus.CLOSED
+        or web is None
+    ):
         return None
-    address = get_email_address(tx, web, by)
-    person = people.find_person(tx, seat.person_id)
-    reader = resolve_locale(person, group) if person else group.reader
-    is_known = memberships.has_accepted(tx, group_id)
-    blocks, push = invitation_views.letter(
-        group, seat, by.name, address, _find_first_poll(tx, seat), is_known=is_known
+    address = get_email_address(tx, web, inviter)
+    person = people.find_person(tx, member.person_id)
+    locale = resolve_locale(person, group) if person else group.reader
+    is_trusted = memberships.has_accepted(tx, group_id)
+    blocks, subject = invitation_views.letter(
+        group, member, inviter.name, address, _find_first_poll(tx, member), is_known=is_trusted
     )
-    if group.terms:  # As long as the group may be a trick, nothing in its e-mail is a link of its own.
+    # Until somebody has accepted, the group may be spam, so its own text must not contain links.
+    if group.terms:
         blocks += (
             Footnote(
-                format_participation_policy(group.terms if is_known else f"“{disable_links(group.terms)}”")
+                format_participation_policy(group.terms if is_trusted else f"“{disable_links(group.terms)}”")
             ),
         )
-    return MessageContent(blocks, reader, push=push, sender=by.name, groups=(group_id,) if is_known else ())
+    return MessageContent(
+        blocks, locale, push=subject, sender=inviter.name, groups=(group_id,) if is_trusted else ()
+    )
 
 
 def render_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the email that asks an invited person to confirm that a chat account is theirs."""
     group_id, number = map(int, context.subject.split("/"))
     group = people.get_group(context.tx, group_id)
-    seat = memberships.find_by_number(context.tx, group_id, number)
-    if seat is None:
+    member = memberships.find_by_number(context.tx, group_id, number)
+    if member is None:
         return None
-    chat = next(
-        (each for each in linking.list_accounts(context.tx, seat.person_id) if not each.is_email),
+    chat_account = next(
+        (account for account in linking.list_accounts(context.tx, member.person_id) if not account.is_email),
         None,
     )
-    platform = chat.platform.capitalize() if chat else ""
-    name = seat.name.removesuffix(f" {number}")
+    platform = chat_account.platform.capitalize() if chat_account else ""
+    name = member.name.removesuffix(f" {number}")
     return MessageContent(
         invitation_views.confirm_chat(group, name, platform, number), group.reader, is_sign_in=True
     )
 
 
 def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice that a link code was used, or return None if the account is no longer linked."""
     account = AccountRef.parse(context.subject)
     linked = linking.link_of(context.tx, account)
     person_id = people.person_of_address(context.tx, context.address)
@@ -300,7 +332,7 @@ def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None
 
 
 def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent:
-    """Render the audit entries that `offices.announce` put in the subject."""
+    """Render the announcement of changes of office, with a line for each audit entry in the subject."""
     group_id, total, *numbers = map(int, context.subject.split("/"))
     entries = (entry for seq in numbers for entry in audit.between(context.tx, group_id, seq - 1, seq + 1, 1))
     texts = [_describe(context.tx, group_id, entry) for entry in entries]
@@ -322,8 +354,8 @@ def _describe(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyTex
     actor = name_or_erased(audit.name_of(tx, group_id, entry.by) or "") if entry.by else None
     if "role" not in facts:
         return _describe_membership(entry.kind, name, actor)
-    until = datetime.fromisoformat(facts["until"]).replace(tzinfo=UTC) if "until" in facts else None
-    role = with_term(format_role(Role(facts["role"])), until)
+    term_ends_at = datetime.fromisoformat(facts["until"]).replace(tzinfo=UTC) if "until" in facts else None
+    role = with_term(format_role(Role(facts["role"])), term_ends_at)
     if facts.get("votes") == "no":
         role = Text("{role}, without a vote", role=role)
     match entry.kind:
@@ -369,20 +401,24 @@ def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyT
 
 
 def _is_guide(role: str) -> bool:
-    """The role stays as it was typed, in any of our languages."""
+    """Return whether a rotation's role is "guide" in any supported language. Roles are stored as typed."""
     return any(
-        fold_text(role) == fold_text(translate(_GUIDE.source, each, _GUIDE.context))
-        for each in list_languages()
+        fold_text(role) == fold_text(translate(_GUIDE.source, language, _GUIDE.context))
+        for language in list_languages()
     )
 
 
 def guide_for(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
-    """One sentence for the welcome of this participant. None where nobody has the turn, or they are away."""
+    """Return a sentence that names whoever has the current turn as guide for newcomers.
+
+    Returns:
+        None if nobody has the turn, apart from the newcomer and people who are away.
+    """
     names = [
-        holder.name
+        assignee.name
         for turn in turns.in_state(tx, group_id, TurnStatus.RUNNING)
         if _is_guide(turn.role)
-        for holder in turn.holders
-        if holder.participant != newcomer and holder.state != AssigneeStatus.AWAY
+        for assignee in turn.holders
+        if assignee.participant != newcomer and assignee.state != AssigneeStatus.AWAY
     ]
     return Text("Your guide: {names}. Ask them anything.", names=join_and(*names)) if names else None

@@ -1,4 +1,8 @@
-"""Module."""
+"""Guards and permission grants for members, and the rules for who needs approval to join.
+
+Every way into a group is checked by a workspace or by a coordinator. A workspace controls access to its
+channels, but nothing controls access to the web, so people who come from there need approval.
+"""
 
 from __future__ import annotations
 
@@ -26,30 +30,40 @@ CROWD = 5
 SHARE = 4
 """A larger group can grow by one in this many members a day without approval."""
 PAUSE = timedelta(days=7)
-"""After which somebody who was not let in can ask again."""
+"""How long somebody whose request to join was declined must wait before asking again."""
 
 
 def is_granted_to_administrator(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """An administrator of the server or workspace can appoint a coordinator, and see whom."""
+    """Return whether a command is open to the caller as a workspace administrator.
+
+    An administrator can appoint a coordinator, and can see the members in order to choose one.
+    """
     return path in (List.path, Show.path, GiveRole.path) and ctx.request.known.administrator
 
 
 def is_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """Let an office holder use `/member role`, which then accepts only a lower role for themselves."""
+    """Return whether a command is open to the caller as an office holder.
+
+    They can use `/member role`, which then accepts only a lower role for themselves.
+    """
     if path != GiveRole.path or ctx.membership_or_none is None:
         return False
     return offices.holds_office(get_member(ctx, None))
 
 
 def is_granted_to_voter(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+    """Return whether the command proposes a recall and the caller is entitled to do that."""
     return path == Replace.path and can_propose(ctx)
 
 
 def can_propose(ctx: CommandContext[UnitOfWork]) -> bool:
-    """Return whether the caller is on the roll, so that removing or demoting critics does not prevent a recall."""
-    seat = find_own_membership(ctx)
-    return seat is not None and office_votes.make_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now).includes(
-        seat.number
+    """Return whether the caller is on the voter roll for a recall.
+
+    The roll decides, not the current role, so that removing or demoting critics does not prevent a recall.
+    """
+    member = find_own_membership(ctx)
+    return member is not None and office_votes.make_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now).includes(
+        member.number
     )
 
 
@@ -59,28 +73,37 @@ def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
     Raises:
         CommandError: They hold none, hold it by a platform role, or are the only coordinator.
     """
-    seat = get_member(ctx, None)
-    if seat.mapped_role and not offices.holds_office(seat):
+    member = get_member(ctx, None)
+    if member.mapped_role and not offices.holds_office(member):
         raise CommandError(
             Text("You hold this office by a role in your chat. To resign, give up that role there.")
         )
-    if not offices.holds_office(seat):
+    if not offices.holds_office(member):
         leave = make_button(Text("Leave group"), Leave.path, ctx.group.id)
         raise CommandError(Text("You hold no office to resign from."), buttons=(leave,))
-    require_other_coordinator(ctx, seat)
-    return seat
+    require_other_coordinator(ctx, member)
+    return member
 
 
 def may_leave(ctx: CommandContext[UnitOfWork]) -> Member:
-    """Their seat. Raises CommandError where they have none, and for the only coordinator."""
-    seat = find_own_membership(ctx)
-    if seat is None or seat.until is not None:
+    """Return the caller's membership if they can leave the group.
+
+    Raises:
+        CommandError: They are not a member, or are the only coordinator.
+    """
+    member = find_own_membership(ctx)
+    if member is None or member.until is not None:
         raise not_found(Text("You are no member of {group}.", group=ctx.group.name))
-    require_other_coordinator(ctx, seat)
-    return seat
+    require_other_coordinator(ctx, member)
+    return member
 
 
 def require_other_coordinator(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+    """Check that the group still has a coordinator without this member.
+
+    Raises:
+        CommandError: The member is the only coordinator.
+    """
     if not memberships.is_last_coordinator(ctx.tx, seat):
         return
     if seat.person_id == ctx.person.id:
@@ -94,7 +117,7 @@ def require_other_coordinator(ctx: CommandContext[UnitOfWork], seat: Member) -> 
 
 
 def must_wait(ctx: CommandContext[UnitOfWork], before: Member | None) -> bool:
-    """Whether a coordinator looks at somebody before they come in; `before` is the seat that they had."""
+    """Return whether a coordinator must approve the caller's joining. `previous` is their earlier membership."""
     if ctx.group.joining is JoinPolicy.APPROVED or _was_removed(ctx, before):
         return True
     if ctx.group.joining is JoinPolicy.EVERYBODY or (
@@ -105,11 +128,15 @@ def must_wait(ctx: CommandContext[UnitOfWork], before: Member | None) -> bool:
 
 
 def must_not_insist(ctx: CommandContext[UnitOfWork], before: Member | None) -> None:
-    """Raises CommandError for somebody who was not let in, and asks again at once."""
+    """Check that the caller's last request to join was not declined within `REAPPLY_DELAY`.
+
+    Raises:
+        CommandError: It was. The message names the coordinators.
+    """
     if before is None or not (before.pending and before.removed) or before.until is None:
         return
     if ctx.now - before.until < PAUSE:
-        names = [each.name for each in memberships.list_coordinators(ctx.tx, ctx.group.id)]
+        names = [coordinator.name for coordinator in memberships.list_coordinators(ctx.tx, ctx.group.id)]
         raise permission_denied(
             Text(
                 "You were not let in to {group}. Please talk to {names}.",
@@ -120,47 +147,64 @@ def must_not_insist(ctx: CommandContext[UnitOfWork], before: Member | None) -> N
 
 
 def _was_removed(ctx: CommandContext[UnitOfWork], before: Member | None) -> bool:
-    """Whether a coordinator ended the seat that one of their accounts had: they never come back unseen. Marks of that
-    outlive an erasure, and do not say when they were made: with several accounts one of them is enough."""
-    known = [] if ctx.person.id is None else linking.list_accounts(ctx.tx, ctx.person.id)
-    if before is not None and (before.removed or len(known) == 1):
+    """Return whether a coordinator removed one of the caller's accounts. Such people always need approval.
+
+    Removal markers outlive an erasure and have no date, so with several accounts one marker is enough.
+    """
+    accounts = [] if ctx.person.id is None else linking.list_accounts(ctx.tx, ctx.person.id)
+    if before is not None and (before.removed or len(accounts) == 1):
         return before.removed
-    return erased_accounts.was_removed(ctx.tx, known or [ctx.account], ctx.group.id)
+    return erased_accounts.was_removed(ctx.tx, accounts or [ctx.account], ctx.group.id)
 
 
 def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
-    """Whether they ask in a channel of the group, to which their workspace or server has let them."""
-    tx, where = ctx.tx, ctx.request.channel
-    here = groups.find_by_channel(tx, str(where.home))
-    group_id = here.id if here is not None else people.at_shared(tx, where)
+    """Return whether the request comes from one of the group's channels, to which a workspace controls access."""
+    tx, channel = ctx.tx, ctx.request.channel
+    channel_group = groups.find_by_channel(tx, str(channel.home))
+    group_id = channel_group.id if channel_group is not None else people.at_shared(tx, channel)
     return ctx.tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
 
 
 def count_join_surge(tx: UnitOfWork, group_id: int, stage: GroupStatus, at: datetime) -> int:
-    """How many joined by themselves today, if that is as many as can. Who comes now waits. 0: more can."""
+    """Return how many people joined without approval in the last day, if that has reached the limit.
+
+    Returns:
+        The count, which means that newcomers now need approval. It is 0 below the limit, while the group is
+            forming, and while a coordinator has lifted the limit.
+    """
     if stage is GroupStatus.FORMING:
         return 0
     joined = memberships.joined_since(tx, group_id, at - DAY)
     if joined < max(CROWD, (memberships.count_members(tx, group_id) - joined) // SHARE):
         return 0
-    until = groups.get_row(tx, group_id).crowd_until
-    return 0 if until is not None and at < until else joined
+    open_until = groups.get_row(tx, group_id).crowd_until
+    return 0 if open_until is not None and at < open_until else joined
 
 
 def must_have_chat(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError: who comes by the web is never let in unseen."""
+    """Check that the group has a chat channel. People who come from the web are approved one by one.
+
+    Raises:
+        CommandError: It has none.
+    """
     if not groups.has_chat(ctx.tx, ctx.group.id):
-        see = make_button(Text("See them"), ConfirmMember.path, ctx.group.id)
-        raise CommandError(Text("People who ask to join on the web are let in one by one."), buttons=(see,))
+        review_button = make_button(Text("See them"), ConfirmMember.path, ctx.group.id)
+        raise CommandError(
+            Text("People who ask to join on the web are let in one by one."), buttons=(review_button,)
+        )
 
 
 def can_be_about(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """Whether interests can be declared in this poll."""
+    """Return whether an interest can be declared in a poll, which is so unless it was cancelled."""
     return poll.state != "withdrawn"
 
 
 def must_reach_people(ctx: CommandContext[UnitOfWork]) -> WebLinks:
-    """Raises CommandError where no invitation can leave, or its link would not open."""
+    """Return the web interface if the server can send invitations with working links.
+
+    Raises:
+        CommandError: The server cannot send email, or its public URL is unreachable.
+    """
     if ctx.web is None or not ctx.web.mails:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
     if ctx.web.unreachable is not None:

@@ -1,4 +1,4 @@
-"""The rules of memberships, without storage: changes of stakeholder group, absences, and codes that link accounts."""
+"""Pure rules for changes of stakeholder group, name matching, absences and link codes."""
 
 from __future__ import annotations
 
@@ -9,76 +9,87 @@ from hashlib import sha256
 from bot.dates.timezones import is_whole_day
 
 STAY = timedelta(days=90)
-"""How long one stays with a stakeholder group after a change: nobody votes for one today and for another tomorrow."""
+"""The minimum time between changes, so that nobody votes for one stakeholder group today and another tomorrow."""
 
 
 def moves_again(moved_at: datetime | None, at: datetime) -> datetime | None:
-    """When somebody who changed at `moved_at` may change again; None when at once."""
+    """Return when a member may next change their stakeholder group, or None if they may do so now."""
     return None if moved_at is None or at - moved_at >= STAY else moved_at + STAY
 
 
 def fitting(typed: str, names: Sequence[str]) -> list[int]:
-    """Which of the names (both made comparable before) somebody means: the one that is equal, else
-    all that begin so."""
-    equal = [place for place, name in enumerate(names) if name == typed]
-    return equal or [place for place, name in enumerate(names) if typed and name.startswith(typed)]
+    """Return the indexes of the names that equal the text, or else of those that begin with it.
+
+    The text and the names must already be normalised.
+    """
+    equal = [index for index, name in enumerate(names) if name == typed]
+    return equal or [index for index, name in enumerate(names) if typed and name.startswith(typed)]
 
 
 # Absences
 
 Span = tuple[datetime, datetime]
+"""The start and end of an absence."""
 
 
 def taken_back(span: Span, zone: str) -> Span:
-    """The time that a span takes out of absences: up to the midnight that ends a last day."""
+    """Extend a span that ends with the last minute of a day to the following midnight.
+
+    Subtracting the result from an absence leaves no remainder on that day.
+    """
     since, until = span
     return since, until + timedelta(minutes=1) if is_whole_day(until, zone) else until
 
 
 def united(spans: Iterable[Span], span: Span) -> list[Span]:
-    """`spans` (in order, apart from each other) with `span`; what meets or overlaps becomes one."""
+    """Return sorted, disjoint spans with one more added. Spans that touch or overlap are merged."""
     since, until = span
     apart: list[Span] = []
-    for one in spans:
-        if one[1] < since or until < one[0]:
-            apart.append(one)
+    for other in spans:
+        if other[1] < since or until < other[0]:
+            apart.append(other)
         else:
-            since, until = min(since, one[0]), max(until, one[1])
+            since, until = min(since, other[0]), max(until, other[1])
     return sorted([*apart, (since, until)])
 
 
 def without(spans: Iterable[Span], span: Span) -> list[Span]:
-    """`spans` with everything inside `span` taken out."""
+    """Return the sorted parts of the spans that lie outside `span`."""
     since, until = span
-    rest = [piece for one in spans for piece in ((one[0], min(one[1], since)), (max(one[0], until), one[1]))]
-    return sorted({piece for piece in rest if piece[0] < piece[1]})
+    pieces = [
+        piece
+        for other in spans
+        for piece in ((other[0], min(other[1], since)), (max(other[0], until), other[1]))
+    ]
+    return sorted({piece for piece in pieces if piece[0] < piece[1]})
 
 
-# Codes, by which accounts are linked: 60 bits as twelve letters and digits that are not mistaken for one another
+# Link codes: 60 bits, written as twelve letters and digits that cannot be confused
 
 CODE_LIFE = timedelta(minutes=10)
-"""How long a code is good."""
 MOST_WRONG = 5
-"""Wrong codes in a row, after which an account has to wait."""
+"""The number of consecutive wrong codes after which an account is locked out."""
 PAUSE = timedelta(minutes=10)
 
 _ALPHABET = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"
 
 
 def code_of(key: str) -> str:
-    """The code that a new key of 128 bits gives: "K7QF-3M9X-TW2P"."""
-    drawn = "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in sha256(key.encode()).digest())
-    return "-".join((drawn[:4], drawn[4:8], drawn[8:12]))
+    """Derive a link code such as "K7QF-3M9X-TW2P" from a random key of 128 bits."""
+    characters = "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in sha256(key.encode()).digest())
+    return "-".join((characters[:4], characters[4:8], characters[8:12]))
 
 
 def hash_of(typed: str) -> str:
-    """What is stored of a code; case, hyphens and blanks make no difference."""
+    """Return the hash under which a link code is stored, ignoring case, hyphens and spaces."""
     return sha256("".join(filter(str.isalnum, typed.upper())).encode()).hexdigest()
 
 
 def wrong_so_far(tried: tuple[int, datetime] | None, at: datetime) -> int:
-    """How many wrong codes in a row count at `at`, when the last was given at the moment in `tried`: a pause makes
-    them forgotten."""
+    """Return the number of consecutive wrong codes, which is reset after `LOCKOUT_PERIOD`.
+
+    `attempts` is the stored count with the time of the last attempt, or None if there was none.
+    """
     if tried is None or at >= tried[1] + PAUSE:
         return 0
     return tried[0]

@@ -1,4 +1,4 @@
-"""Charters: the rules of a group, named, in plain words, adopted and amended by the group itself."""
+"""Charters: a group's decision rules, the presets they start from, and their adoption."""
 
 from __future__ import annotations
 

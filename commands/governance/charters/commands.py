@@ -1,4 +1,4 @@
-"""The commands about the rules of a group, as people type them."""
+"""Command declarations for charters."""
 
 from typing import Annotated
 
@@ -11,7 +11,7 @@ from bot.parse import quorum as turnout_field
 from commands.governance.charters.rules import Override, read_overrides
 
 OVERRIDES = 600
-"""Characters at most."""
+"""Maximum length of all overrides together, in characters."""
 
 _preset = EntityParam("preset", description=Text("which rules, such as consent"), bare=True)
 _sure = BoolParam(description=Text("yes: ask the group without another question"), hidden=True)

@@ -1,4 +1,4 @@
-"""The charters that come with Convenor: one small file each, named like the preset."""
+"""Loading, finding and suggesting charter presets, each of which is a TOML file named after it."""
 
 from __future__ import annotations
 
@@ -25,15 +25,19 @@ if TYPE_CHECKING:
 
 FOLDER = Path(__file__).parent / "presets"
 OURS = ("majority", "consent", "balanced")
-"""Our own, which are listed first."""
+"""Presets that are not based on an organisation's published rules. They are listed first."""
 
 
 def load(file: Path) -> Charter:
-    """One preset. Raises InvalidCharterError, which names the file and the key."""
+    """Load a preset from a TOML file.
+
+    Raises:
+        InvalidCharterError: The file is invalid. The error names the file and the key.
+    """
     try:
         data = tomllib.loads(file.read_text(encoding="utf-8"))
-    except tomllib.TOMLDecodeError as wrong:
-        raise InvalidCharterError(file.name, "", str(wrong)) from None
+    except tomllib.TOMLDecodeError as error:
+        raise InvalidCharterError(file.name, "", str(error)) from None
     if "preset" in data:
         raise InvalidCharterError(file.name, "preset", "is the name of the file")
     return read({"preset": file.stem, **data}, file.name)
@@ -41,42 +45,47 @@ def load(file: Path) -> Charter:
 
 @lru_cache(maxsize=1)
 def presets() -> Mapping[str, Charter]:
-    """All of them by name, our own first."""
+    """Return all presets by name, generic ones first. The files are read only once."""
     others = sorted({file.stem for file in FOLDER.glob("*.toml")} - {*OURS})
     return MappingProxyType({name: load(FOLDER / f"{name}.toml") for name in (*OURS, *others)})
 
 
 def near_names(typed: str) -> list[str]:
-    """The presets that somebody may have meant: those with these letters in their name, else the most alike."""
+    """List the preset names that contain the input or, if there are none, that resemble it."""
     return [name for name in presets() if len(typed) > 1 and typed in name] or get_close_matches(
         typed, presets()
     )
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Charter:
-    """A charter by its name, or by how only one begins: `ietf`."""
-    wanted = typed.strip().casefold().replace(" ", "-").replace("_", "-")
-    titled = (each for each in presets().values() if matches_text(typed, each.title))
-    if found := presets().get(wanted) or next(titled, None):
-        return found
-    near = [presets()[name] for name in near_names(wanted)]
-    begun = [each for each in near if each.preset.startswith(wanted)]
-    if len(begun) == 1:
-        return begun[0]
-    if near:
-        names = join_and(*map(rules_name, near))
+    """Return the preset with the given name, title or unique name prefix, such as `ietf`.
+
+    Raises:
+        CommandError: There is no unique match. The message suggests presets.
+    """
+    query = typed.strip().casefold().replace(" ", "-").replace("_", "-")
+    titled = (preset for preset in presets().values() if matches_text(typed, preset.title))
+    if match := presets().get(query) or next(titled, None):
+        return match
+    similar = [presets()[name] for name in near_names(query)]
+    prefixed = [preset for preset in similar if preset.preset.startswith(query)]
+    if len(prefixed) == 1:
+        return prefixed[0]
+    if similar:
+        names = join_and(*map(rules_name, similar))
         text = Text("I know no rules “{typed}”. Do you mean {near}?", typed=typed, near=names)
-        if len(near) > 1:
+        if len(similar) > 1:
             text = Text("This could mean {candidates}. Which one?", candidates=names)
-        raise invalid_argument("preset", text, *((rules_name(each), each.preset) for each in near))
+        raise invalid_argument("preset", text, *((rules_name(preset), preset.preset) for preset in similar))
     names = join_and(*map(Code, presets()))
     raise not_found(Text("I know no rules “{typed}”. There are {names}.", typed=typed, names=names))
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    wanted = typed.strip().casefold()
+    """Suggest the presets whose name or title contains the input."""
+    query = typed.strip().casefold()
     return [
-        Suggestion(name, rules_name(each))
-        for name, each in presets().items()
-        if (wanted in name or wanted in each.title.casefold()) and suits(each)
+        Suggestion(name, rules_name(preset))
+        for name, preset in presets().items()
+        if (query in name or query in preset.title.casefold()) and suits(preset)
     ]

@@ -1,4 +1,4 @@
-"""New."""
+"""The announcement of a newly adopted charter."""
 
 from __future__ import annotations
 
@@ -12,11 +12,15 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 ADOPTED = "charter adopted"
-"""The message that tells everybody; its subject is the charter's key."""
+"""The message kind of the announcement. Its subject is the charter's key."""
 
 
 def announced(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """To everybody: a coordinator chose another charter, before the first poll closed."""
+    """Render the announcement of a charter that a coordinator chose while the group was forming.
+
+    Returns:
+        None if the charter does not exist or was not adopted.
+    """
     stored = charters.by_key(context.tx, context.subject)
     if stored is None or stored.version is None:
         return None

@@ -1,4 +1,4 @@
-"""New."""
+"""Permissions and guards that depend on the charter in force."""
 
 from __future__ import annotations
 
@@ -16,15 +16,19 @@ _OPENING = ("poll open", "call", "meeting open")
 
 
 def lets_members_ask(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """Whether the charter in force lets members open polls."""
-    seat = ctx.membership_or_none
-    if path not in _OPENING or seat is None or seat.acts_as.rank < Role.MEMBER.rank:
+    """Return whether the charter lets the caller, as a member, run the poll-opening command `path`."""
+    membership = ctx.membership_or_none
+    if path not in _OPENING or membership is None or membership.acts_as.rank < Role.MEMBER.rank:
         return False
     return load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).terms.openers == Role.MEMBER.value
 
 
 def must_have_turnout(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError under published rules that say themselves when enough people have voted."""
+    """Check that the group can choose its quorum.
+
+    Raises:
+        CommandError: The charter follows published rules that define their own quorum.
+    """
     charter = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules)
     if charter.terms.turnout is None:
         text = Text("Your rules say themselves how many must vote: {rules}.", rules=rules_name(charter))

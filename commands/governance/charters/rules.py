@@ -1,7 +1,8 @@
-"""Overrides: what a group changes in a charter. It may set what the charter leaves open, and ask for more.
+"""Overrides, with which a group adapts a preset.
 
-A minimum may get longer, a quorum larger. The model is the variance of RFC 2026, section 9: allowed and on the record,
-and never shortening a period.
+A group may set what the preset leaves open and may make a rule stricter, such as a longer minimum duration
+or a larger quorum. The model is the variance procedure of RFC 2026, section 9: deviations are allowed and
+recorded, and never shorten a period.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from bot.models.charters import OVERRIDE, READERS, Charter, PollPolicy, Ruled
 
 @frozen
 class Override:
-    """One term, of all polls or of one kind ("policy.minimum"), and its value as it was typed."""
+    """A setting and its unparsed value, for all polls ("minimum") or for one kind ("policy.minimum")."""
 
     key: str
     typed: str
@@ -34,20 +35,22 @@ _KEY: Final = r"[a-z][a-z0-9_.-]{0,59}"
 
 
 def read_overrides(typed: str) -> tuple[Override, ...]:
-    """`minimum=10 days | policy.minimum=21 days`. Raises ValueError."""
+    """Parse overrides such as `minimum=10 days | policy.minimum=21 days`.
+
+    Raises:
+        ValueError: A clause is not of the form `key=value`.
+    """
     overrides: list[Override] = []
-    for part in re.split(_PART, typed):
-        key, parted, value = (piece.strip() for piece in part.partition("="))
-        if not parted or not value or not re.fullmatch(_KEY, key.casefold()):
+    for clause in re.split(_PART, typed):
+        key, equals_sign, value = (piece.strip() for piece in clause.partition("="))
+        if not equals_sign or not value or not re.fullmatch(_KEY, key.casefold()):
             raise ValueError(typed)
         overrides.append(Override(key.casefold(), value))
     return tuple(overrides)
 
 
 _MORE: Final = frozenset(("minimum", "challenge", "quorum", "group_quorum", "groups", "represented", "least"))
-"""Where a larger value asks for more."""
 _LESS: Final = frozenset(("determination", "cap", "most_against", "most_opposed", "most_abstaining"))
-"""Where a smaller value does."""
 _THRESHOLDS: Final = frozenset(("threshold", "group_threshold"))
 _COMPARED: Final = _MORE | _LESS | _THRESHOLDS | {"methods", "reasons", "turnout"}
 
@@ -58,18 +61,29 @@ def overridden(
     canonical: Callable[[Ruled], Ruled],
     loosened: Callable[[Ruled, Ruled], tuple[str, ...]],
 ) -> Charter:
-    """The charter as the group wants it. Raises `CommandError` with everything that is wrong with that."""
-    changed, typed = charter, {override.key: override for override in overrides}
-    wrong: list[LazyText] = []
+    """Return a copy of a charter with overrides applied.
+
+    Args:
+        charter: The preset to start from.
+        overrides: The changes that the group wants.
+        canonicalize: Returns counting rules in their canonical form.
+        list_loosened: Returns the names of the settings in which its first rules are weaker than its second.
+
+    Raises:
+        CommandError: Overrides are repeated, unknown, malformed or weaker than the preset. All problems are
+            reported together.
+    """
+    changed, by_key = charter, {override.key: override for override in overrides}
+    errors: list[LazyText] = []
     for override in overrides:
         kind, name = _parts(charter, override.key)
         args: dict[str, TextArg] = {"override": Code(str(override))}
-        if typed[override.key] is not override:
-            wrong.append(Text("{override} is said twice. Leave one of them out.", **args))
+        if by_key[override.key] is not override:
+            errors.append(Text("{override} is said twice. Leave one of them out.", **args))
             continue
         if name not in READERS:
             names = join_and(*map(Code, _names(charter)))
-            wrong.append(
+            errors.append(
                 Text("There is nothing called so in {override}. There are {names}.", names=names, **args)
             )
             continue
@@ -78,64 +92,70 @@ def overridden(
             value = _read(name, override.typed, before, canonical)
         except ValueError:
             example = Code(Text("minimum=14 days"))
-            wrong.append(Text("I cannot read {override}. Write it as in {example}.", example=example, **args))
+            errors.append(
+                Text("I cannot read {override}. Write it as in {example}.", example=example, **args)
+            )
             continue
         args |= {"asked": as_typed(before), "source": charter.source(name, kind)}
         if not _is_weaker(name, value, before, loosened):
             changed = changed.changed(kind, name, value, OVERRIDE)
         elif name in _COMPARED:
-            wrong.append(
+            errors.append(
                 Text("{override} asks for less than these rules: {asked} ({source}). Ask for more.", **args)
             )
         else:
-            wrong.append(Text("These rules fix {asked} ({source}). Leave out {override}.", **args))
+            errors.append(Text("These rules fix {asked} ({source}). Leave out {override}.", **args))
     for kind in ("", *changed.kinds):
-        terms, key = changed.of(kind), f"{kind}.usual" if kind else "usual"
-        if wrong or not terms.minimum or not terms.usual or terms.usual >= terms.minimum:
+        policy, key = changed.of(kind), f"{kind}.usual" if kind else "usual"
+        if errors or not policy.minimum or not policy.usual or policy.usual >= policy.minimum:
             continue
-        if key in typed:
-            wrong.append(
+        if key in by_key:
+            errors.append(
                 Text(
                     "{override} is shorter than a poll may be: {asked} ({source}). Choose a longer time.",
-                    override=Code(str(typed[key])),
-                    asked=as_typed(terms.minimum),
+                    override=Code(str(by_key[key])),
+                    asked=as_typed(policy.minimum),
                     source=changed.source("minimum", kind),
                 )
             )
-        changed = changed.changed(kind, "usual", terms.minimum, OVERRIDE)
-    if wrong:
+        changed = changed.changed(kind, "usual", policy.minimum, OVERRIDE)
+    if errors:
         raise CommandError(
-            wrong[0], ErrorCode.MALFORMED, tuple(FieldError("overrides", each) for each in wrong)
+            errors[0], ErrorCode.MALFORMED, tuple(FieldError("overrides", error) for error in errors)
         )
-    return _with_silence(changed) if "threshold" in typed else changed
+    return _with_silence(changed) if "threshold" in by_key else changed
 
 
 def _names(charter: Charter) -> Iterator[str]:
     yield from charter.terms.given()
-    for kind, terms in charter.kinds.items():
-        yield from (f"{kind}.{name}" for name in terms.given())
+    for kind, policy in charter.kinds.items():
+        yield from (f"{kind}.{name}" for name in policy.given())
 
 
 def as_typed(value: Any) -> LazyText:
-    """What a charter says, as somebody would type it."""
+    """Format the value of a charter setting as a user would type it."""
     parts = written(value)
     return Text("{value}", value=Code(", ".join(parts) if isinstance(parts, list) else str(parts)))
 
 
 def _before(terms: PollPolicy, name: str) -> Any:
-    """What the charter says already. A vote without a threshold passes with more yes than no."""
-    usual = ">1/2 of voting" if name == "threshold" and terms.methods[0] == "vote" else None
-    return getattr(terms, name) or usual
+    """Return a setting's value before any override. A vote without a threshold needs a simple majority."""
+    default = ">1/2 of voting" if name == "threshold" and terms.methods[0] == "vote" else None
+    return getattr(terms, name) or default
 
 
 def _parts(charter: Charter, key: str) -> tuple[str, str]:
-    """The kind of polls and the term that a key means; of an unknown kind no term is known."""
+    """Split a key into poll kind and setting name. With an unknown kind, the entire key is the name."""
     kind, dot, name = key.rpartition(".")
     return (kind, name) if not dot or kind in charter.kinds else ("", key)
 
 
 def _read(name: str, typed: str, before: Any, canonical: Callable[[Ruled], Ruled]) -> Any:
-    """The value that was typed. A threshold keeps what it is of, unless somebody says otherwise. Raises ValueError."""
+    """Parse a setting's value. A threshold keeps its base, such as "of voting", unless one is given.
+
+    Raises:
+        ValueError: The value is malformed.
+    """
     try:
         value = READERS[name](typed)
     except ValueError:
@@ -150,7 +170,7 @@ def _read(name: str, typed: str, before: Any, canonical: Callable[[Ruled], Ruled
 def _is_weaker(
     name: str, value: Any, before: Any, loosened: Callable[[Ruled, Ruled], tuple[str, ...]]
 ) -> bool:
-    """Whether the value asks for less than the charter did, or for something else."""
+    """Return whether a value is less strict than the preset's, or changes a setting that is fixed."""
     if before in (None, "", ()) or value == before or name == "usual":
         return False
     if name in _MORE:
@@ -158,12 +178,14 @@ def _is_weaker(
     if name in _LESS:
         return bool(value > before)
     if name == "turnout":
-        # How many are enough later is our choice, and so the group's.
+        # The reduced quorum is Convenor's own addition, so a group may choose it.
         is_sooner = value.after is not None and (before.after is None or value.after < before.after)
         return bool(value.share < before.share or 0 < value.few < MIN_VOTERS or is_sooner)
     if name in _THRESHOLDS:
-        less = loosened({"method": "vote", "threshold": value}, {"method": "vote", "threshold": before})
-        return "threshold" in less
+        loosened_names = loosened(
+            {"method": "vote", "threshold": value}, {"method": "vote", "threshold": before}
+        )
+        return "threshold" in loosened_names
     if name == "methods":
         return not set(value) <= set(before)
     if name == "ladder":
@@ -172,18 +194,21 @@ def _is_weaker(
 
 
 def _same_step(step: AppealStage, before: AppealStage) -> bool:
-    """Whether the same people rule, no later than before, and with no more support. What was left open can be set."""
+    """Return whether a stage has the same body, no longer a time limit and no higher a support threshold.
+
+    A limit that the preset left open may be set.
+    """
     in_time = before.within is None or (step.within is not None and step.within <= before.within)
     return step.body == before.body and in_time and (before.support == 1 or step.support <= before.support)
 
 
 def _with_silence(charter: Charter) -> Charter:
-    """In a vote, what silence and abstention mean follows from what the threshold is of."""
+    """Set how silence and abstention count in a vote, which follows from the threshold's base."""
     if charter.terms.methods[0] != "vote":
         return charter
-    of = charter.terms.threshold.partition(" of ")[2]
-    silence = NonResponsePolicy.AGAINST if of == "roll" else NonResponsePolicy.NOTHING
-    abstention = AbstentionPolicy.AGAINST if of in ("roll", "cast") else AbstentionPolicy.NOTHING
+    base = charter.terms.threshold.partition(" of ")[2]
+    silence = NonResponsePolicy.AGAINST if base == "roll" else NonResponsePolicy.NOTHING
+    abstention = AbstentionPolicy.AGAINST if base in ("roll", "cast") else AbstentionPolicy.NOTHING
     if (silence, abstention) == (charter.terms.silence, charter.terms.abstention):
         return charter
     return charter.changed("", "silence", silence, OVERRIDE).changed("", "abstention", abstention, OVERRIDE)

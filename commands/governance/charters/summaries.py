@@ -1,4 +1,4 @@
-"""New."""
+"""Charter changes in digests."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from storage.session import UnitOfWork
 
 
 def decided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield a digest line for each charter adopted since the period began, except the group's first."""
     for stored in charters.history(context.tx, context.group.id):
         if stored.version != 1 and stored.adopted_at is not None and stored.adopted_at > context.since:
             text = Text(

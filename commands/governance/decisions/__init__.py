@@ -1,4 +1,4 @@
-"""Decisions: what the group adopted, and outcomes that a person declares: challenged, appealed, carried out."""
+"""Decisions: determining outcomes, challenges and appeals, and tracking implementation."""
 
 from __future__ import annotations
 
@@ -78,11 +78,11 @@ feature = Feature[UnitOfWork](
             lookup.suggest,
             letter="D",
             within={"poll": show.within},
-            began=lambda decision: decision.asked_at,
+            began=lambda decision: decision.poll_opened_at,
         ),
-        # As they were typed: which outcomes there are, and what they can mean, depends on the poll.
-        Lookup("designation", lambda ctx, typed, is_key: typed, lookup.suggest_outcomes, str),
-        Lookup("meaning", lambda ctx, typed, is_key: typed, lookup.suggest_meanings, str),
+        # These values stay raw text, because the valid outcomes and meanings depend on the poll.
+        Lookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_outcomes, str),
+        Lookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_meanings, str),
     ),
     listeners={PollEnded: determination.poll_ended, ActionItemChanged: implementation.action_changed},
     hooks=(

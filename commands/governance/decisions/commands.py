@@ -1,4 +1,4 @@
-"""The commands about decisions, as people type them."""
+"""Command declarations for decisions."""
 
 from datetime import datetime
 from enum import StrEnum
@@ -22,12 +22,12 @@ from commands.governance.decisions.rules import RULINGS, Ruling
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
 
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+# Job kinds are stored in the database, so changing one needs a migration.
 REQUEST_PROGRESS_JOB: Final = "decision ask"
 
 
 TEXT = 4000
-"""Characters at most."""
+"""Maximum length of a rationale, challenge, appeal or minority view, in characters."""
 
 
 def _text(about: Text, label: Text, hint: Text | None = None) -> LongTextParam:
@@ -41,7 +41,7 @@ _MEANS = EntityParam(
     label=Text("What does it mean?"),
     bare=True,
 )
-"""Asked where the word of the outcome leaves it open."""
+"""Required when the designation does not itself say whether the proposal is adopted."""
 
 
 class Determine(Command):
@@ -66,7 +66,7 @@ class Determine(Command):
 
 
 class OfDecision(Command):
-    """What is done with one decision."""
+    """Base class of the commands that act on one decision."""
 
     decision: Annotated[
         Decision,
@@ -140,7 +140,7 @@ class Rule(OfDecision):
             label=Text("What was decided?"),
             choices=Ruling,
             labels=RULINGS,
-            # The words of the published rules.
+            # Published appeal procedures use these terms.
             aliases=((Ruling.CONFIRMED, "confirm, upheld"), (Ruling.SET_ASIDE, "annulled")),
         ),
     ]
@@ -251,6 +251,8 @@ class List(Command):
 
 
 class ActionChoice(StrEnum):
+    """A facilitator's choice about the action items of a decision that is no longer in force."""
+
     CANCEL = "cancel"
     KEEP = "keep"
 

@@ -1,4 +1,4 @@
-"""Scheduled work for decisions."""
+"""Scheduled jobs for decisions."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from storage.session import UnitOfWork
 
 
 def request_progress_report(ctx: CommandContext[UnitOfWork], whole: Decision) -> None:
-    """Ask the facilitators how far a decision has been implemented, after a quarter without a report."""
+    """Ask the facilitators for an implementation update after a quarter without one.
+
+    The job repeats until the decision needs no more follow-up or the group is closed.
+    """
     is_closed = people.get_group(ctx.tx, whole.group_id).stage is GroupStatus.CLOSED
     history = history_of(ctx.tx, whole)
     if is_closed or not needs_follow_up(whole, history, history.progress(ctx.now)):
@@ -30,10 +33,10 @@ def request_progress_report(ctx: CommandContext[UnitOfWork], whole: Decision) ->
 
 
 def lapse_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """End the appeals against a decision that too few people supported in time."""
+    """Close the appeals against a decision that did not gather enough support in time."""
     tx = ctx.tx
-    for each in list_current_appeals(tx, decision):
-        if each.state == AppealStatus.GATHERING:
+    for case in list_current_appeals(tx, decision):
+        if case.state == AppealStatus.GATHERING:
             seq = audit.log_event(ctx, "decision.lapsed", decision, by=None)
-            appeals.move(tx, each.id, AppealStatus.LAPSED, None)
+            appeals.move(tx, case.id, AppealStatus.LAPSED, None)
             update_appeal_status(ctx, decision, seq)

@@ -1,4 +1,4 @@
-"""How decisions and outcomes are found by what people type, and the windows that ask for them."""
+"""Finding and suggesting decisions, their appeals and their possible outcomes."""
 
 from __future__ import annotations
 
@@ -33,164 +33,192 @@ SUGGESTED = 25
 
 
 ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
-"""What an outcome means where its word leaves that open."""
+"""The meanings that can be chosen when a designation does not imply one."""
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
-    """A decision of this group, by its own id or by that of its poll. A timer finds those of all groups, and locks the
-    group before it reads."""
-    by_clock = ctx.request.actor is SystemActor.CLOCK
-    if is_key or by_clock:
-        found = decisions.by_key(ctx.tx, typed)
+    """Return the decision that a key, its short id or its poll's short id refers to.
+
+    Users can reach only the current group's decisions. A job can reach any group's, and locks that group
+    before the decision is read.
+
+    Raises:
+        CommandError: There is no such decision.
+    """
+    is_job = ctx.request.actor is SystemActor.CLOCK
+    if is_key or is_job:
+        decision = decisions.by_key(ctx.tx, typed)
     elif typed.strip()[:1] in "pP":
-        found = decisions.of_poll_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "p"))
+        decision = decisions.of_poll_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "p"))
     else:
-        found = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "d"))
-    if found is None or not (by_clock or found.group_id == ctx.group.id):
+        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "d"))
+    if decision is None or not (is_job or decision.group_id == ctx.group.id):
         raise not_found(Text("There is no such decision here."))
-    if by_clock:
-        people.lock_group(ctx.tx, found.group_id)
-        found = decisions.by_key(ctx.tx, typed) or found
-    return found
+    if is_job:
+        people.lock_group(ctx.tx, decision.group_id)
+        decision = decisions.by_key(ctx.tx, typed) or decision
+    return decision
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    """The newest first."""
+    """Suggest the group's recent decisions that match the input, newest first."""
     if ctx.group_or_none is None:
         return ()
     newest = closed.decided(ctx.tx, ctx.group.id, "", 4 * SUGGESTED)
     rows = {row.decision.id: row for row in newest if row.decision}
-    decided = [row.decision for row in newest if row.decision]
-    matches = filter_matches(decided, typed, suits, lambda each: f"{each.short} {each.question}")
+    candidates = [row.decision for row in newest if row.decision]
+    matches = filter_matches(
+        candidates, typed, suits, lambda decision: f"{decision.short} {decision.question}"
+    )
     return [
         Suggestion(
-            each.short, cards.line(each, results.get_outcome(ctx.tx, rows[each.id], public=ctx.is_outside))
+            decision.short,
+            cards.line(decision, results.get_outcome(ctx.tx, rows[decision.id], public=ctx.is_outside)),
         )
-        for each in matches[:SUGGESTED]
+        for decision in matches[:SUGGESTED]
     ]
 
 
 def suggest_outcomes(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """Outcomes that the votes on the poll do not contradict."""
+    """Suggest the designations that the poll's votes and objections do not contradict."""
     poll = _poll_given(ctx)
-    known = possible_outcomes(ctx.tx, poll) if poll is not None and poll.result else OUTCOMES
-    wanted = normalize_name(typed)
+    outcomes = possible_outcomes(ctx.tx, poll) if poll is not None and poll.result else OUTCOMES
+    query = normalize_name(typed)
     return [
-        Suggestion(each, results.outcome_name(each))
-        for each in known
-        if wanted in normalize_name(each) and suits(each)
+        Suggestion(outcome, results.outcome_name(outcome))
+        for outcome in outcomes
+        if query in normalize_name(outcome) and suits(outcome)
     ]
 
 
 def suggest_meanings(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    """What the outcomes of the poll can mean, where their words leave it open."""
-    poll, wanted = _poll_given(ctx), normalize_name(typed)
-    known = _open_meanings(ctx, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
+    """Suggest meanings, such as "adopted", for designations that do not imply one."""
+    poll, query = _poll_given(ctx), normalize_name(typed)
+    meanings = _open_meanings(ctx, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
     return [
-        Suggestion(each, results.outcome_name(each))
-        for each in known
-        if wanted in normalize_name(each) and suits(each)
+        Suggestion(meaning, results.outcome_name(meaning))
+        for meaning in meanings
+        if query in normalize_name(meaning) and suits(meaning)
     ]
 
 
 def _open_meanings(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
-    every = (determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll))
-    return tuple(dict.fromkeys(each for choices in every for each in choices))
+    per_outcome = (determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll))
+    return tuple(dict.fromkeys(meaning for choices in per_outcome for meaning in choices))
 
 
 def _poll_given(ctx: CommandContext[UnitOfWork]) -> Poll | None:
-    """The poll that the command names, or whose decision it names."""
-    given = ctx.request.given
+    """Return the poll that the request names, directly or through its decision, or None."""
+    arguments = ctx.request.given
     for name in ("poll", "decision"):
-        if ctx.group_or_none is not None and (typed := given.get(name)):
-            is_key = uses_keys(ctx.request) or typed.startswith(KEY_MARK)
+        if ctx.group_or_none is not None and (raw := arguments.get(name)):
+            is_key = uses_keys(ctx.request) or raw.startswith(KEY_MARK)
             try:
-                thing = ctx.registry.entities[name].find(ctx, typed.removeprefix(KEY_MARK), is_key)
+                entity = ctx.registry.entities[name].find(ctx, raw.removeprefix(KEY_MARK), is_key)
             except CommandError:
                 return None
-            return get_poll(ctx.tx, thing) if isinstance(thing, Decision) else thing
+            return get_poll(ctx.tx, entity) if isinstance(entity, Decision) else entity
     return None
 
 
 def get_poll(tx: UnitOfWork, decision: Decision) -> Poll:
+    """Return the poll that led to a decision."""
     poll = polls.find_in_any_group(tx, decision.poll_key)
     assert poll is not None, "a poll is never deleted"
     return poll
 
 
 def known_outcomes(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
-    """The outcomes that the rules of the poll name. After a tie, these are the answers that tied."""
+    """List the designations that the poll's rules allow, or the tied options after a tie."""
     return determination.tied_answers(poll) or group_rules.terms_of(tx, poll).designations or OUTCOMES
 
 
 def possible_outcomes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
-    """The outcomes that votes and objections do not contradict."""
-    known, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
-    return [each for each in known if why_excluded(each, known, evidence) is None]
+    """List the poll's designations that its votes and objections do not contradict."""
+    designations, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
+    return [
+        designation
+        for designation in designations
+        if why_excluded(designation, designations, evidence) is None
+    ]
 
 
 def list_current_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
+    """List the challenges and appeals against a decision's current outcome."""
     return appeals.current(appeals.list_for_decision(tx, decision.id))
 
 
 def list_own_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
-    """What the caller has raised against it."""
+    """List the caller's challenges and appeals against a decision's current outcome."""
     return [
-        each for each in list_current_appeals(ctx.tx, decision) if each.raised_by == ctx.membership.number
+        case for case in list_current_appeals(ctx.tx, decision) if case.raised_by == ctx.membership.number
     ]
 
 
 def is_awaiting_acceptance(contest: AppealCase) -> bool:
-    """Whether a challenge was answered, and the person who challenged has not said what they think of it."""
+    """Return whether a challenge has a response that its author has neither accepted nor appealed."""
     return contest.state in (AppealStatus.KEPT, AppealStatus.CHANGED) and not contest.settled
 
 
 def filter_open_appeals(rows: Iterable[AppealCase]) -> list[AppealCase]:
-    return [each for each in rows if each.state == AppealStatus.OPEN and not each.settled]
+    """Return the challenges and appeals that are awaiting a response or a ruling."""
+    return [case for case in rows if case.state == AppealStatus.OPEN and not case.settled]
 
 
 def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, AppealStage] | None:
-    """Who would decide the next appeal, with the number of that step. None where the rules have nobody else. Nobody is
-    asked twice."""
-    ladder = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
-    steps = [
-        each.step
-        for each in list_current_appeals(tx, decision)
-        if each.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
+    """Return the level (from 1) and the stage of the next appeal, or None if no stage is left.
+
+    No appeal body is asked twice.
+    """
+    stages = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
+    levels = [
+        case.step
+        for case in list_current_appeals(tx, decision)
+        if case.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
     ]
-    step = max(steps, default=0)
-    return (step + 1, ladder[step]) if step < len(ladder) else None
+    level = max(levels, default=0)
+    return (level + 1, stages[level]) if level < len(stages) else None
 
 
 def can_appeal_further(tx: UnitOfWork, decision: Decision) -> bool:
-    """Whether the rules have another body to appeal to."""
+    """Return whether the poll's rules provide another appeal stage."""
     return find_next_appeal_stage(tx, decision) is not None
 
 
 def whole_of(tx: UnitOfWork, decision: Decision) -> Decision | None:
-    """None while other parts wait for their outcome."""
+    """Return the decision on the multipart poll that an item's decision belongs to.
+
+    Returns:
+        The given decision if it is not about an item. None while other items have no outcome yet.
+    """
     return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.part else decision
 
 
 def history_of(tx: UnitOfWork, whole: Decision) -> History:
-    actions = {action.number: action for action in implementation.actions(tx, whole.group_id, whole.poll_id)}
-    steps: list[implementation.Update | ActionItemEvent] = [
+    """Load the status updates and action item events of a top-level decision."""
+    action_items = {
+        action_item.number: action_item
+        for action_item in implementation.actions(tx, whole.group_id, whole.poll_id)
+    }
+    events: list[implementation.Update | ActionItemEvent] = [
         *implementation.updates(tx, whole.group_id, whole.number),
-        *(implementation.action_steps(tx, whole.group_id, whole.poll_id) if actions else ()),
+        *(implementation.action_steps(tx, whole.group_id, whole.poll_id) if action_items else ()),
     ]
-    parts = decisions.of_parts(tx, whole.poll_id)
-    titles = implementation.part_titles(tx, whole.poll_id) if parts else {}
+    item_decisions = decisions.of_parts(tx, whole.poll_id)
+    titles = implementation.part_titles(tx, whole.poll_id) if item_decisions else {}
     adopted = {
-        each.part for each in parts or (whole,) if each.adopted and each.state != DecisionStatus.SET_ASIDE
+        item_decision.part
+        for item_decision in item_decisions or (whole,)
+        if item_decision.adopted and item_decision.state != DecisionStatus.SET_ASIDE
     }
     in_order = [number for number in titles or (WHOLE,) if number in adopted]
-    replaced = {  # What is replaced as a whole keeps its history.
-        each.part: each.changed_at
-        for each in parts
-        if each.replaced_by and (whole.is_in_force or each.changed_seq != whole.changed_seq)
+    superseded_at = {  # A decision that is superseded in full keeps its history.
+        item_decision.part: item_decision.changed_at
+        for item_decision in item_decisions
+        if item_decision.replaced_by and (whole.is_in_force or item_decision.changed_seq != whole.changed_seq)
     }
-    return History(titles, in_order, replaced, sorted(steps, key=lambda step: step.seq), actions)
+    return History(titles, in_order, superseded_at, sorted(events, key=lambda event: event.seq), action_items)

@@ -1,7 +1,7 @@
-"""How far a decision is carried out: the five states, how people type them, and what follows from updates and actions.
+"""Implementation status of decisions: its values, its parser, and its derivation from the audit log.
 
-Five are enough. ICANN began its follow-up of reviews with "partially complete" and "implementation design", and dropped
-both.
+Only five statuses can be set. ICANN began tracking its reviews with "partially complete" and
+"implementation design" as well, and dropped both.
 """
 
 from __future__ import annotations
@@ -25,16 +25,19 @@ from storage.decisions.implementation import Update
 
 
 class ImplementationStatus(StrEnum):
+    """The extent to which a decision, or one of its items, has been implemented."""
+
     DONE = "done"
     UNDER_WAY = "under-way"
     PASSED_ON = "passed-on"
     STOPPED = "stopped"
     NOT_STARTED = "not-started"
     PARTLY_IMPLEMENTED = "partly-implemented"
-    """Derived for a decision from its recommendations. Nobody can set it."""
+    """Derived from the statuses of a decision's items. It cannot be set directly."""
 
     @property
     def is_open(self) -> bool:
+        """Whether work remains, because it has not started or is in progress."""
         return self in (ImplementationStatus.NOT_STARTED, ImplementationStatus.UNDER_WAY)
 
 
@@ -62,47 +65,56 @@ _STATES: Final = ChoiceParam(
     ),
 )
 
-# What people type
+# Parsing status updates
 
 NOTHING_NEW: Final = "nothing new"
 OTHERS: Final = "others"
 _WHICH_PARTS: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
 Said = tuple[tuple[ImplementationStatus, str], ...]
-"""Each state with its parts as they were typed, or `OTHERS`, or nothing for the whole. Empty: there is nothing new."""
+"""Pairs of a status and the items that it applies to. An empty tuple means that nothing has changed.
+
+The items are a list of numbers as text, `REMAINING_ITEMS`, or "" for the entire decision.
+"""
 _UNCHANGED: Final = keyword_set("nothing new, unchanged, no change, no news")
 _ALL: Final = keyword_set("all, all parts, everything")
 _MARKS: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
 _ITEMS: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
-"""Commas stand between numbers, too: `done 1, 2, under way 3`."""
+"""Not every comma separates assignments, as in `done 1, 2, under way 3`."""
 _NUMBERS: Final = (
     r"(?:(?:{part}s?|{recommendation}s?) )?(\d(?:[\d\s.,&–—-]|\b(?:{to}|{through}|{and}|[àaey]|al|et)\b)*)"
 )
 
 
 def read_states(typed: str) -> Said:
-    """`done`, `nothing new`, or `done = 16 to 18, 30 | under way = others`. Raises ParseError."""
+    """Parse a status update such as `done`, `nothing new` or `done = 16 to 18 | under way = others`.
+
+    Raises:
+        ParseError: A status is unknown, or it is unclear which items it applies to.
+    """
     typed = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", typed).translate(_MARKS).strip()
     if typed.casefold() in _UNCHANGED or matches_text(typed, "Nothing new"):
         return ()
-    said = tuple(_read_item(item.strip()) for item in compile_localized(_ITEMS).split(typed) if item.strip())
-    if not said or (len(said) > 1 and not all(which for _, which in said)):
+    assignments = tuple(
+        _read_item(clause.strip()) for clause in compile_localized(_ITEMS).split(typed) if clause.strip()
+    )
+    if not assignments or (len(assignments) > 1 and not all(items for _, items in assignments)):
         raise ParseError(_WHICH_PARTS)
-    if sum(which == OTHERS for _, which in said) > 1:
+    if sum(items == OTHERS for _, items in assignments) > 1:
         raise ParseError(Text("Only one state can be for the others."))
-    return said
+    return assignments
 
 
 def _read_item(item: str) -> tuple[ImplementationStatus, str]:
-    """A state and its parts, in either order."""
-    if (state := _STATES.meant(item)) in SETTABLE:
-        return ImplementationStatus(state), ""
+    """Parse one status and its items, which may be given in either order."""
+    if (status := _STATES.meant(item)) in SETTABLE:
+        return ImplementationStatus(status), ""
     for gap in re.finditer(r"\s*[=:]\s*|\s+", item):
         left, right = item[: gap.start()], item[gap.end() :]
-        for word, which in ((left, right), (right, left)):
-            state = meant if (meant := _STATES.meant(word)) in SETTABLE else None
-            if state and (parts := _read_parts(which)):
-                return ImplementationStatus(state), parts
-            if state and gap[0].strip():
+        for word, raw_items in ((left, right), (right, left)):
+            status = candidate if (candidate := _STATES.meant(word)) in SETTABLE else None
+            if status and (items := _read_parts(raw_items)):
+                return ImplementationStatus(status), items
+            if status and gap[0].strip():
                 raise ParseError(_WHICH_PARTS)
     word = re.sub(r"[=:].*|\s\d.*", "", item, flags=re.DOTALL).strip()
     raise ParseError(
@@ -111,6 +123,7 @@ def _read_item(item: str) -> tuple[ImplementationStatus, str]:
 
 
 def _read_parts(which: str) -> str:
+    """Return a normalised list of item numbers, `REMAINING_ITEMS`, or "" if the text is neither."""
     if which and (item_lists.means_others(which) or matches_text(which, OTHERS) or which.casefold() in _ALL):
         return OTHERS
     numbers = compile_localized(_NUMBERS).fullmatch(which)
@@ -121,148 +134,182 @@ def _read_parts(which: str) -> str:
     )
 
 
-# What follows from the record
+# Deriving progress from the audit log
 
 WHOLE: Final = ""
-"""The number of the only part of a decision without parts."""
+"""The item number that stands for an entire decision."""
 
 
 @frozen
 class PartProgress:
+    """The implementation progress of one item of a decision."""
+
     state: ImplementationStatus = ImplementationStatus.NOT_STARTED
     since: datetime | None = None
-    """When a facilitator or an action last said something of it."""
+    """The time of the latest status update or action item that affected the item."""
     note: str = ""
     actions: tuple[ActionView, ...] = ()
-    """Those that are open, the first due first."""
+    """The item's open action items, earliest due date first."""
     may_be_done: bool = False
-    """Its last action is done, and no facilitator has said since whether the part is."""
+    """Whether its last action item is complete and no facilitator has updated the status since."""
 
 
 @frozen
 class Progress:
-    """How far a decision is at the moment `at`."""
+    """A snapshot of a decision's implementation at one point in time."""
 
     at: datetime
     parts: Mapping[str, PartProgress]
-    """Those that were adopted, by number, in their order. Empty: there is nothing to carry out."""
+    """The adopted items by number, in order. Empty if there is nothing to implement."""
     late: tuple[tuple[str, ActionView], ...] = ()
-    """Open actions that are late, each with its part. One for all parts has `WHOLE`."""
+    """Overdue action items, each with its item number, or with `NO_ITEM` if it concerns all items."""
     updated_at: datetime | None = None
-    """When a facilitator last followed it up. **Nothing new** counts, too."""
+    """The time of the latest status update, including one that reported no change."""
     note: str = ""
-    """What they wrote then."""
+    """The note of the latest status update."""
 
     def numbers(self, state: ImplementationStatus) -> list[str]:
-        return [number for number, part in self.parts.items() if part.state is state]
+        """List the numbers of the items that have a given status."""
+        return [number for number, item in self.parts.items() if item.state is state]
 
     @property
     def is_open(self) -> bool:
-        return any(part.state.is_open for part in self.parts.values())
+        """Whether any item has not started or is in progress."""
+        return any(item.state.is_open for item in self.parts.values())
 
     @property
     def is_followed(self) -> bool:
-        """Whether anybody has said anything of it. Many decisions need no work."""
-        return bool(self.parts and self.late) or any(part.since for part in self.parts.values())
+        """Whether a status update or an action item has affected it. Many decisions need no work."""
+        return bool(self.parts and self.late) or any(item.since for item in self.parts.values())
 
     @property
     def state(self) -> ImplementationStatus:
-        """Of the whole: under way while any part is open, and implemented only if all parts are."""
-        states = {part.state for part in self.parts.values()}
+        """The overall status: open while any item is open, and implemented only if every item is."""
+        statuses = {item.state for item in self.parts.values()}
         if self.is_open:
             return (
                 ImplementationStatus.NOT_STARTED
-                if states == {ImplementationStatus.NOT_STARTED}
+                if statuses == {ImplementationStatus.NOT_STARTED}
                 else ImplementationStatus.UNDER_WAY
             )
-        if ImplementationStatus.DONE in states:
-            return ImplementationStatus.DONE if len(states) == 1 else ImplementationStatus.PARTLY_IMPLEMENTED
+        if ImplementationStatus.DONE in statuses:
+            return (
+                ImplementationStatus.DONE if len(statuses) == 1 else ImplementationStatus.PARTLY_IMPLEMENTED
+            )
         return (
             ImplementationStatus.PASSED_ON
-            if ImplementationStatus.PASSED_ON in states
+            if ImplementationStatus.PASSED_ON in statuses
             else ImplementationStatus.STOPPED
         )
 
 
 @frozen
 class History:
-    """All that the record says of the work on one decision. It is the only source of its progress."""
+    """The audit log's account of the work on one decision, from which all progress is derived."""
 
     titles: Mapping[str, str]
-    """Of all parts by number, also of those that were not adopted. Empty for a decision without parts."""
+    """Titles of all items by number, including those not adopted. Empty for a decision without items."""
     adopted: Sequence[str]
     replaced: Mapping[str, datetime]
-    """When another decision took the place of a single part. Until then the part counts."""
+    """The time at which each individually superseded item stopped counting, by item number."""
     steps: Sequence[Update | ActionItemEvent]
-    """The oldest first."""
+    """Status updates and action item events, oldest first."""
     actions: Mapping[int, ActionView]
-    """By number."""
+    """The decision's action items by number."""
 
     def progress(self, at: datetime) -> Progress:
-        """An action item can only move its part from "not started" to "under way". Facilitators set all else."""
-        gone = {number for number, when in self.replaced.items() if when <= at}
-        said = {number: PartProgress() for number in self.adopted if number not in gone}
-        said_in = dict.fromkeys(said, 0)
-        begun: dict[int, ActionItemEvent] = {}
+        """Replay the events up to a given time and return the resulting progress.
+
+        An action item can only move its item from "not started" to "in progress". Facilitators set every
+        other status.
+        """
+        superseded = {number for number, when in self.replaced.items() if when <= at}
+        reported = {number: PartProgress() for number in self.adopted if number not in superseded}
+        reported_seq = dict.fromkeys(reported, 0)
+        started: dict[int, ActionItemEvent] = {}
         ended: dict[int, ActionItemEvent] = {}
-        last: Update | None = None
-        for step in (each for each in self.steps if each.at <= at):
-            if isinstance(step, Update):
-                last, states = step, self._states(step)
-                for number in said.keys() & states.keys():
-                    said[number] = PartProgress(states[number], step.at, step.note)
-                    said_in[number] = step.seq
-                answered = states or said  # "Nothing new" answers for all.
+        last_update: Update | None = None
+        for event in (event for event in self.steps if event.at <= at):
+            if isinstance(event, Update):
+                last_update, statuses = event, self._states(event)
+                for number in reported.keys() & statuses.keys():
+                    reported[number] = PartProgress(statuses[number], event.at, event.note)
+                    reported_seq[number] = event.seq
+                answered = statuses or reported  # A report of no change covers every item.
                 ended = {
                     number: done._replace(kind="") if self._part_of(number) in answered else done
                     for number, done in ended.items()
                 }
-            elif step.kind == "action.done":
-                ended.setdefault(step.number, step)
-            elif not step.is_move:
-                ended.pop(step.number, None)
-                begun.pop(step.number, None)
-                if step.kind != "action.dropped":
-                    begun[step.number] = step
-        moves = [step for step in self.steps if isinstance(step, ActionItemEvent) and step.is_move]
+            elif event.kind == "action.done":
+                ended.setdefault(event.number, event)
+            elif not event.is_move:
+                ended.pop(event.number, None)
+                started.pop(event.number, None)
+                if event.kind != "action.dropped":
+                    started[event.number] = event
+        moves = [event for event in self.steps if isinstance(event, ActionItemEvent) and event.is_move]
         still_open = sorted(
-            (as_it_was(self.actions[number], moves, at) for number in begun.keys() - ended.keys()),
-            key=lambda action: (action.due_at is None, action.due_at or at, action.number),
+            (as_it_was(self.actions[number], moves, at) for number in started.keys() - ended.keys()),
+            key=lambda action_item: (
+                action_item.due_at is None,
+                action_item.due_at or at,
+                action_item.number,
+            ),
         )
-        parts = {}
-        for number, part in said.items():
-            own = tuple(action for action in still_open if self._part_of(action.number) == number)
-            new = [
-                step.at
-                for step in begun.values()
-                if self._part_of(step.number) == number and step.seq > said_in[number]
+        items = {}
+        for number, item in reported.items():
+            open_for_item = tuple(
+                action_item for action_item in still_open if self._part_of(action_item.number) == number
+            )
+            start_times = [
+                event.at
+                for event in started.values()
+                if self._part_of(event.number) == number and event.seq > reported_seq[number]
             ]
-            if part.state.is_open and (new or (own and part.state is ImplementationStatus.NOT_STARTED)):
-                part = replace(part, state=ImplementationStatus.UNDER_WAY, since=max(new, default=part.since))
-            is_unanswered = any(step.kind and self._part_of(step.number) == number for step in ended.values())
-            may_be_done = is_unanswered and not own and part.state is ImplementationStatus.UNDER_WAY
-            parts[number] = replace(part, actions=own, may_be_done=may_be_done)
-        still_due = {number for number, part in parts.items() if part.state.is_open}
-        late = tuple(
-            (number, action)
-            for action in still_open
-            if action.due_at is not None and action.due_at <= at
-            if (number := self._part_of(action.number)) in still_due or (number == WHOLE and still_due)
+            if item.state.is_open and (
+                start_times or (open_for_item and item.state is ImplementationStatus.NOT_STARTED)
+            ):
+                item = replace(
+                    item, state=ImplementationStatus.UNDER_WAY, since=max(start_times, default=item.since)
+                )
+            is_unanswered = any(
+                event.kind and self._part_of(event.number) == number for event in ended.values()
+            )
+            needs_confirmation = (
+                is_unanswered and not open_for_item and item.state is ImplementationStatus.UNDER_WAY
+            )
+            items[number] = replace(item, actions=open_for_item, may_be_done=needs_confirmation)
+        open_numbers = {number for number, item in items.items() if item.state.is_open}
+        overdue = tuple(
+            (number, action_item)
+            for action_item in still_open
+            if action_item.due_at is not None and action_item.due_at <= at
+            if (number := self._part_of(action_item.number)) in open_numbers
+            or (number == WHOLE and open_numbers)
         )
-        return Progress(at, parts, late, last.at if last else None, last.note if last else "")
+        return Progress(
+            at,
+            items,
+            overdue,
+            last_update.at if last_update else None,
+            last_update.note if last_update else "",
+        )
 
     def _part_of(self, action: int) -> str:
         return self.actions[action].poll.partition(".")[2] if self.titles else WHOLE
 
     def _states(self, update: Update) -> dict[str, ImplementationStatus]:
-        """What an entry says, by part. One state alone is for all that the entry is about."""
-        facts, part = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
+        """Return the statuses that an update sets, by item number.
+
+        A single status applies to every item that the audit entry concerns.
+        """
+        facts, item = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
         named = (
-            {facts["state"]: [part] if part else self.adopted} if "state" in facts else facts.get("parts", {})
+            {facts["state"]: [item] if item else self.adopted} if "state" in facts else facts.get("parts", {})
         )
         return {
-            number: ImplementationStatus(state)
-            for word, parts in named.items()
-            if (state := _STATES.meant(word))
-            for number in parts
+            number: ImplementationStatus(status)
+            for word, numbers in named.items()
+            if (status := _STATES.meant(word))
+            for number in numbers
         }

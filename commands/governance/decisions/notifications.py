@@ -1,4 +1,4 @@
-"""What decisions tell people: what waits for them, *This week* and calendars."""
+"""Inbox items for outcomes, challenges, appeals, reviews and implementation updates."""
 
 from __future__ import annotations
 
@@ -28,90 +28,97 @@ from storage.polls import pending_outcomes, polls
 from storage.session import UnitOfWork
 
 MOST = 10
-"""Things of one kind in a message."""
+"""Maximum number of pending outcomes, of disputes and of reviews in an inbox."""
 
 
 MAX_QUESTIONS: Final = 5
-"""Questions in one inbox."""
+"""Maximum number of requests for a status update, and of suspension reviews, in an inbox."""
 
 
 MAX_NAMED = 3
 
 
 def to_declare(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Polls whose outcome the person can declare; coordinators are told where nobody can."""
+    """Yield an inbox item for each poll whose outcome the caller should determine.
+
+    After the deadline, everyone who is allowed to determine it is asked. Coordinators are notified if
+    nobody is eligible.
+    """
     tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    for awaited in pending_outcomes.for_person(tx, person_id, MOST):
-        poll, own = (
-            polls.find_in_any_group(tx, awaited.poll_key),
-            memberships.find_latest(tx, awaited.group_id, person_id),
+    for pending in pending_outcomes.for_person(tx, person_id, MOST):
+        poll, membership = (
+            polls.find_in_any_group(tx, pending.poll_key),
+            memberships.find_latest(tx, pending.group_id, person_id),
         )
-        if poll is None or own is None:
+        if poll is None or membership is None:
             continue
-        able = determination.declarers(tx, poll)
-        may_help = ctx.now >= awaited.due_at and determination.why_not_declarer(tx, poll, own) is None
-        if may_help or own.number in (each.number for each in able):
-            yield cards.to_declare(poll, determination.evidence(tx, poll), awaited.due_at)
-        elif own.coordinates and not able:
+        eligible = determination.declarers(tx, poll)
+        may_help = ctx.now >= pending.due_at and determination.why_not_declarer(tx, poll, membership) is None
+        if may_help or membership.number in (declarer.number for declarer in eligible):
+            yield cards.to_declare(poll, determination.evidence(tx, poll), pending.due_at)
+        elif membership.coordinates and not eligible:
             yield cards.nobody_declares(poll)
 
 
 def contested(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Challenges to answer, answers to accept, and appeals to decide."""
+    """Yield inbox items for the challenges, responses, appeals and reviews that need the caller."""
     if ctx.person.id is None:
         return
     for decision in decisions.contested(ctx.tx, ctx.person.id, MOST):
-        own = memberships.find_latest(ctx.tx, decision.group_id, ctx.person.id)
-        if own is not None:
-            yield from _contested(ctx, decision, own)
+        membership = memberships.find_latest(ctx.tx, decision.group_id, ctx.person.id)
+        if membership is not None:
+            yield from _contested(ctx, decision, membership)
     yield from map(cards.to_review, decisions.to_review(ctx.tx, ctx.person.id, ctx.now, MOST))
 
 
 def _contested(ctx: CommandContext[UnitOfWork], decision: Decision, own: Member) -> Iterable[InboxItem]:
-    number, able = (
+    number, neutral = (
         own.number,
         deciders(ctx.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
     )
-    for each in appeals.current(appeals.list_for_decision(ctx.tx, decision.id)):
-        if each.settled:
+    for case in appeals.current(appeals.list_for_decision(ctx.tx, decision.id)):
+        if case.settled:
             continue
-        late = each.due_at is not None and ctx.now >= each.due_at
-        match AppealStatus(each.state):
-            case AppealStatus.OPEN if each.step and number in able:
-                yield cards.to_rule(decision, each)
-            case AppealStatus.OPEN if each.step and late and number == each.raised_by:
+        is_overdue = case.due_at is not None and ctx.now >= case.due_at
+        match AppealStatus(case.state):
+            case AppealStatus.OPEN if case.step and number in neutral:
+                yield cards.to_rule(decision, case)
+            case AppealStatus.OPEN if case.step and is_overdue and number == case.raised_by:
                 yield cards.undecided(decision, appeal=can_appeal_further(ctx.tx, decision))
-            case AppealStatus.OPEN if each.step and own.coordinates and not able:
-                yield cards.nobody_decides(decision, each)
-            case AppealStatus.OPEN if not each.step and number in answerers(ctx.tx, decision):
-                yield cards.to_answer(decision, each)
-            case AppealStatus.OPEN if not each.step and late and number == each.raised_by:
-                yield cards.to_accept(decision, each)
+            case AppealStatus.OPEN if case.step and own.coordinates and not neutral:
+                yield cards.nobody_decides(decision, case)
+            case AppealStatus.OPEN if not case.step and number in answerers(ctx.tx, decision):
+                yield cards.to_answer(decision, case)
+            case AppealStatus.OPEN if not case.step and is_overdue and number == case.raised_by:
+                yield cards.to_accept(decision, case)
             case AppealStatus.KEPT | AppealStatus.CHANGED if (
-                number == each.raised_by and decision.state == DecisionStatus.ANSWERED
+                number == case.raised_by and decision.state == DecisionStatus.ANSWERED
             ):
-                yield cards.to_accept(decision, each)
+                yield cards.to_accept(decision, case)
             case _:
                 pass
 
 
 def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For the inbox of facilitators."""
+    """Yield an inbox item for each decision on which the caller is asked for a status update."""
     if ctx.person.id is None:
         return
-    for whole in implementation.to_follow_up(ctx.tx, ctx.person.id, MAX_QUESTIONS):
-        history = history_of(ctx.tx, whole)
-        now = history.progress(ctx.now)
-        if needs_follow_up(whole, history, now):
+    for decision in implementation.to_follow_up(ctx.tx, ctx.person.id, MAX_QUESTIONS):
+        history = history_of(ctx.tx, decision)
+        progress = history.progress(ctx.now)
+        if needs_follow_up(decision, history, progress):
             yield views.question(
-                whole, history, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, whole.group_id)
+                decision,
+                history,
+                progress,
+                groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id),
             )
 
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
-    """Yield the question for facilitators whether suspended action items are still wanted."""
+    """Yield inbox items that ask a facilitator to keep or cancel suspended action items."""
     for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_QUESTIONS):
         decision = decisions.by_key(ctx.tx, key)
         assert decision is not None, "a decision is never deleted"
@@ -120,16 +127,16 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
             "This decision no longer applies, and has {n} open action item: {items}.",
             "This decision no longer applies, and has {n} open action items: {items}.",
             n=len(suspended),
-            items=list_with_overflow([action.short for action in suspended], MAX_NAMED),
+            items=list_with_overflow([action_item.short for action_item in suspended], MAX_NAMED),
         )
         buttons = (
             button(decision, Text("Cancel them"), ReviewActions.path, choice=ActionChoice.CANCEL.value),
             button(decision, Text("Keep them"), ReviewActions.path, choice=ActionChoice.KEEP.value),
         )
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
+        group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
         title = Text("{title}", title=Bold(decision.question))
         yield InboxItem(
-            with_group_name(elsewhere, join_lines(title, text)),
+            with_group_name(group_name, join_lines(title, text)),
             buttons,
             key=f"{key} actions",
             page=decision.short,

@@ -1,4 +1,7 @@
-"""New."""
+"""Guards for decisions, shared by handlers, buttons and autocomplete.
+
+Each `require_` function raises `CommandError` if the action is not allowed, in which case its button is not shown.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ from storage.session import UnitOfWork
 
 
 def require_in_force(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Raises CommandError once it was replaced or set aside."""
+    """Check that a decision has been neither superseded nor set aside."""
     if decision.state == DecisionStatus.SUPERSEDED:
         raise CommandError(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
     if not decision.is_in_force:
@@ -39,7 +42,12 @@ def require_in_force(ctx: CommandContext[UnitOfWork], decision: Decision) -> Non
 
 
 def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError unless the poll has closed, its outcome is left to a person, and the caller is the one."""
+    """Check that the caller may determine a poll's outcome.
+
+    Raises:
+        CommandError: The poll has not closed, its votes decide by themselves, its outcome is already
+            determined, or the caller is not eligible.
+    """
     if poll.state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
     if poll.state != "closed":
@@ -60,14 +68,14 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if (
         decision is not None
         and poll.part
-        and (whole := decisions.find_by_number(ctx.tx, poll.group_id, decision.number))
+        and (parent := decisions.find_by_number(ctx.tx, poll.group_id, decision.number))
     ):
-        require_in_force(ctx, whole)
-    if why := determination.why_not_declarer(ctx.tx, poll, ctx.membership):
-        others = join_and(*(seat.name for seat in determination.declarers(ctx.tx, poll)))
-        text = Text("{why} Another facilitator has to do it.", why=why)
+        require_in_force(ctx, parent)
+    if reason := determination.why_not_declarer(ctx.tx, poll, ctx.membership):
+        others = join_and(*(membership.name for membership in determination.declarers(ctx.tx, poll)))
+        text = Text("{why} Another facilitator has to do it.", why=reason)
         if others.items:
-            text = Text("{why} Only they can do it: {others}.", why=why, others=others)
+            text = Text("{why} Only they can do it: {others}.", why=reason, others=others)
         raise permission_denied(text)
 
 
@@ -80,7 +88,11 @@ def _must_be_declared(ctx: CommandContext[UnitOfWork], decision: Decision) -> No
 
 
 def may_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Each member can challenge an outcome once."""
+    """Check that the caller may challenge an outcome.
+
+    Each member may challenge once, before the deadline, unless an appeal is under way. The items of a
+    multipart poll are challenged individually.
+    """
     _must_be_declared(ctx, decision)
     if not decision.outcome:
         first = decisions.of_parts(ctx.tx, decision.poll_id)[0]
@@ -104,45 +116,59 @@ def _must_be_in_time(ctx: CommandContext[UnitOfWork], decision: Decision, until:
 
 
 def may_answer(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """The person who declared it answers. If they have left or are late, another neutral facilitator can."""
+    """Check that a challenge is open and that the caller may respond to it.
+
+    The person who determined the outcome responds. If they have left or missed the deadline, a neutral
+    facilitator may respond instead.
+    """
     challenges = filter_open_appeals(list_current_appeals(ctx.tx, decision))
     if decision.state != DecisionStatus.CHALLENGED or not challenges:
         raise CommandError(Text("Nobody waits for an answer here."))
     if ctx.membership.number in answerers(ctx.tx, decision):
         return
-    late = any(each.due_at is not None and ctx.now >= each.due_at for each in challenges)
+    is_overdue = any(case.due_at is not None and ctx.now >= case.due_at for case in challenges)
     has_left = memberships.find_by_number(ctx.tx, decision.group_id, decision.declared_by) is None
-    if not (late or has_left) or ctx.membership.number not in deciders(ctx.tx, decision, appeal=False):
+    if not (is_overdue or has_left) or ctx.membership.number not in deciders(ctx.tx, decision, appeal=False):
         raise permission_denied(Text("{name} answers this challenge.", name=results.declarer_name(decision)))
 
 
 def answerers(tx: UnitOfWork, decision: Decision) -> list[int]:
-    """Who answers a challenge: who declared the outcome, or could have where it was declared by itself."""
+    """List the participant numbers of those who must respond to a challenge.
+
+    This is the person who determined the outcome. For an automatic determination, it is everyone who could
+    have made it except the challengers, or else the neutral facilitators.
+    """
     if decision.declared_by:
         return [decision.declared_by]
-    challengers = {each.raised_by for each in list_current_appeals(tx, decision)}
-    able = (seat.number for seat in determination.declarers(tx, get_poll(tx, decision)))
-    return [number for number in able if number not in challengers] or deciders(tx, decision, appeal=False)
+    challengers = {case.raised_by for case in list_current_appeals(tx, decision)}
+    eligible = (membership.number for membership in determination.declarers(tx, get_poll(tx, decision)))
+    return [number for number in eligible if number not in challengers] or deciders(
+        tx, decision, appeal=False
+    )
 
 
 def may_accept(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    """Check that a challenge by the caller has a response that is awaiting acceptance."""
     require_in_force(ctx, decision)
     if not any(map(is_awaiting_acceptance, list_own_appeals(ctx, decision))):
         raise CommandError(Text("No answer waits for you here."))
 
 
 def may_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """The person who challenged can appeal: against the answer, against the decision on their last appeal, or because
-    nobody decided in time."""
+    """Check that the caller may appeal against an outcome.
+
+    A challenger may appeal against the response, against the ruling on their last appeal, or because a
+    deadline passed without either.
+    """
     _must_be_declared(ctx, decision)
-    own = [each for each in list_own_appeals(ctx, decision) if not each.settled]
-    if not own and decision.state != DecisionStatus.APPEALED:
+    own_cases = [case for case in list_own_appeals(ctx, decision) if not case.settled]
+    if not own_cases and decision.state != DecisionStatus.APPEALED:
         raise CommandError(
             Text("An appeal goes against the answer to a challenge. Challenge the outcome first.")
         )
-    if not own or own[-1].state == AppealStatus.GATHERING:
+    if not own_cases or own_cases[-1].state == AppealStatus.GATHERING:
         raise CommandError(Text("There is an appeal against this outcome already."))
-    last = own[-1]
+    last = own_cases[-1]
     if last.state == AppealStatus.OPEN and last.due_at is not None and ctx.now < last.due_at:
         name = phrases.appeal_body(last.body) if last.step else results.declarer_name(decision)
         raise CommandError(
@@ -155,20 +181,27 @@ def may_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
 
 
 def may_support(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    """Check that an appeal is gathering support and that the caller may add theirs."""
     gathering = [
-        each for each in list_current_appeals(ctx.tx, decision) if each.state == AppealStatus.GATHERING
+        case for case in list_current_appeals(ctx.tx, decision) if case.state == AppealStatus.GATHERING
     ]
     if not gathering:
         raise CommandError(Text("No appeal needs support here."))
     appeal, number = gathering[-1], ctx.membership.number
     if number == decision.declared_by:
         raise permission_denied(Text("You declared this outcome yourself."))
-    if number in (appeal.raised_by, *(each.participant for each in appeals.supporters(ctx.tx, appeal.id))):
+    if number in (
+        appeal.raised_by,
+        *(supporter.participant for supporter in appeals.supporters(ctx.tx, appeal.id)),
+    ):
         raise CommandError(Text("You support this appeal already."))
 
 
 def may_rule(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Only neutral facilitators. They write down what the body decided."""
+    """Check that an appeal is open and that the caller is a neutral facilitator.
+
+    If the rules name an appeal body, the facilitator records that body's ruling.
+    """
     if decision.state != DecisionStatus.APPEALED or not filter_open_appeals(
         list_current_appeals(ctx.tx, decision)
     ):
@@ -178,31 +211,43 @@ def may_rule(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
 
 
 def deciders(tx: UnitOfWork, decision: Decision, *, appeal: bool = True) -> list[int]:
-    """Facilitators who did not declare or contest it, ask the question, object or declare an interest. Nobody decides
-    an `appeal` against their own answer."""
+    """List the participant numbers of the facilitators who are not involved in a decision.
+
+    Anyone who determined or disputed the outcome, proposed the poll, objected or declared an interest is
+    involved. With `for_appeal`, so is anyone who responded to a challenge.
+    """
     involved = {decision.declared_by}
-    for contest in appeals.list_for_decision(tx, decision.id):
-        involved |= {contest.raised_by, *(each.participant for each in appeals.supporters(tx, contest.id))}
-        if appeal and not contest.step:
-            involved.add(contest.answered_by)
+    for case in appeals.list_for_decision(tx, decision.id):
+        involved |= {
+            case.raised_by,
+            *(supporter.participant for supporter in appeals.supporters(tx, case.id)),
+        }
+        if appeal and not case.step:
+            involved.add(case.answered_by)
     poll = get_poll(tx, decision)
-    numbers = (seat.number for seat in memberships.list_facilitators(tx, decision.group_id))
+    numbers = (membership.number for membership in memberships.list_facilitators(tx, decision.group_id))
     return [
-        each
-        for each in numbers
-        if each not in involved and determination.why_not_neutral(tx, poll, each) is None
+        number
+        for number in numbers
+        if number not in involved and determination.why_not_neutral(tx, poll, number) is None
     ]
 
 
 def may_be_replaced(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    """Check that a decision is in force, and that neither it nor any item is challenged or appealed."""
     require_in_force(ctx, decision)
-    contested = (DecisionStatus.CHALLENGED, DecisionStatus.APPEALED)
-    if any(each.state in contested for each in (decision, *decisions.of_parts(ctx.tx, decision.poll_id))):
+    disputed = (DecisionStatus.CHALLENGED, DecisionStatus.APPEALED)
+    if any(
+        candidate.state in disputed for candidate in (decision, *decisions.of_parts(ctx.tx, decision.poll_id))
+    ):
         raise CommandError(Text("This outcome is challenged. That has to be answered first."))
 
 
 def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Check that a facilitator can mark a decision as replaced. Only another vote replaces one about an office."""
+    """Check that a facilitator may mark a decision as superseded.
+
+    A decision about an office can be changed only by an election or a recall.
+    """
     may_be_replaced(ctx, decision)
     if get_poll(ctx.tx, decision).people:
         raise CommandError(
@@ -211,18 +256,22 @@ def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -
 
 
 def may_follow_up(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
-    """Returns its whole. Raises CommandError where there is nothing to carry out."""
+    """Return the top-level decision on which this decision's implementation is tracked.
+
+    Raises:
+        CommandError: The decision is not in force, was not adopted, or has items without an outcome.
+    """
     require_in_force(ctx, decision)
-    whole = whole_of(ctx.tx, decision)
-    if whole is None:
+    parent = whole_of(ctx.tx, decision)
+    if parent is None:
         raise CommandError(Text("Declare the outcome of all parts first."))
     if not decision.adopted or not results.get_outcome(ctx.tx, get_poll(ctx.tx, decision)).adopted:
         raise CommandError(Text("This was not adopted, so there is nothing to carry out."))
-    return whole
+    return parent
 
 
 def require_suspended(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Check that a decision has action items that await a facilitator's answer."""
+    """Check that a decision has suspended action items."""
     if not action_items.list_suspended(ctx.tx, decision.group_id, decision.key):
         text = Text("No action items of {decision} are suspended.", decision=Code(decision.short))
         raise CommandError(text, buttons=(button(decision, Text("Details"), "decision show"),))

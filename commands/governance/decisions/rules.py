@@ -1,8 +1,9 @@
-"""The rules of decisions, without storage: which outcomes the votes allow, who answers, and until when.
+"""Pure rules for decisions: which outcomes the votes allow, who hears appeals, and deadlines.
 
-Votes decide by themselves, unless the rules of the group leave the outcome to a person: rough consensus, a hum, the
-GNSO, the W3C. That person says why, and members can challenge it. Where the words come from: GNSO Working Group
-Guidelines section 3.6, RFC 2418 section 3.3, RFC 7282, W3C Process section 5.2.1.
+Votes decide by themselves unless the charter leaves the outcome to a person, as with rough consensus, a
+hum, the GNSO and the W3C. That person gives a rationale, and members can challenge it. The designations
+come from the GNSO Working Group Guidelines section 3.6, RFC 2418 section 3.3, RFC 7282 and the W3C Process
+section 5.2.1.
 """
 
 from __future__ import annotations
@@ -17,13 +18,13 @@ from bot.models.charter_values import AppealStage
 from commands.polls.api.results import determination, meaning
 
 ANSWER_WITHIN: Final = timedelta(days=7)
-"""When an outcome is declared, a challenge answered and an appeal decided, where the rules do not say."""
+"""Time to determine an outcome, respond to a challenge or decide an appeal, unless the charter sets one."""
 FOLLOW_UP_EVERY: Final = timedelta(days=91)
-"""So long after their last word facilitators are asked how far a decision is carried out."""
+"""Time after the last status update at which facilitators are asked for another."""
 
 
 class Ruling(StrEnum):
-    """What an appeal leads to."""
+    """The ruling on an appeal."""
 
     CONFIRMED = "confirmed"
     SET_ASIDE = "set-aside"
@@ -35,11 +36,11 @@ RULINGS: Final = ((Ruling.CONFIRMED, Text("Confirm outcome")), (Ruling.SET_ASIDE
 # Outcomes
 
 OUTCOMES: Final = ("consensus", "rough consensus", "strong support", "no consensus")
-"""Where the rules of a group have no words of their own."""
+"""The designations that apply if the charter names none."""
 
 
 class Cause:
-    """Why an outcome contradicts the votes and objections."""
+    """Messages that explain why the votes and objections rule out a designation."""
 
     OPPOSED = Text("Somebody is against it.")
     UNOPPOSED = Text("Nobody is against it.")
@@ -55,15 +56,22 @@ class Cause:
 
 
 def why_excluded(outcome: str, among: Sequence[str], evidence: determination.Evidence) -> Text | None:
-    """Why votes and objections contradict what the outcome means. None where they do not, or where it is for people
-    to judge: nobody counts what "a small minority" is."""
+    """Return why the votes and objections contradict a designation, or None if they do not.
+
+    Matters of judgement, such as the size of "a small minority", are left to the person who determines the outcome.
+
+    Args:
+        outcome: The designation to check.
+        designations: All designations of the charter. They decide how "consensus" is understood.
+        evidence: The poll's votes, objections and comments.
+    """
     against, supporters = evidence.against, evidence.in_favour
     if supporters is not None and evidence.assents:
         supporters += evidence.silent
     sustained = evidence.open_objections + evidence.overruled > 0
     opposed = sustained or bool(against)
     unopposed = not opposed and against is not None
-    not_more = supporters is not None and against is not None and supporters <= against
+    lacks_majority = supporters is not None and against is not None and supporters <= against
     checks: tuple[tuple[bool, Text], ...] = ()
     match outcome:
         case "full consensus":
@@ -76,17 +84,18 @@ def why_excluded(outcome: str, among: Sequence[str], evidence: determination.Evi
         case "dissent":
             checks = ((not sustained, Cause.UNSUSTAINED),)
         case "consensus":
-            checks = (supporters == 0, Cause.UNSUPPORTED), (not_more, Cause.FEW)
+            checks = (supporters == 0, Cause.UNSUPPORTED), (lacks_majority, Cause.FEW)
         case "strong support but significant opposition":
-            checks = (unopposed, Cause.UNOPPOSED), (not_more, Cause.FEW)
+            checks = (unopposed, Cause.UNOPPOSED), (lacks_majority, Cause.FEW)
         case "divergence":
             checks = ((unopposed and bool(supporters) and not evidence.too_few, Cause.UNOPPOSED),)
         case "minority view":
-            most = supporters is not None and not not_more and not evidence.too_few
-            checks = (supporters == 0, Cause.UNSUPPORTED), (most, Cause.MOST)
+            has_majority = supporters is not None and not lacks_majority and not evidence.too_few
+            checks = (supporters == 0, Cause.UNSUPPORTED), (has_majority, Cause.MOST)
         case "rough consensus":
-            # RFC 7282: all issues are addressed, but not necessarily accommodated. Support may come from
-            # elsewhere, such as a mailing list: then it is the reason that the chair gives.
+            # RFC 7282: all issues are addressed, but not necessarily accommodated. No votes are required,
+            # because support may come from elsewhere, such as a mailing list, as the chair's rationale
+            # explains.
             checks = ((evidence.unanswered > 0, Cause.UNANSWERED),)
         case _:
             pass
@@ -94,18 +103,20 @@ def why_excluded(outcome: str, among: Sequence[str], evidence: determination.Evi
         checks = ((evidence.too_few, Cause.TOO_FEW), *checks)
     if meaning(outcome):
         checks = (*checks, (evidence.comments > 0, Cause.UNHEARD))
-    return next((cause for holds, cause in checks if holds), None)
+    return next((reason for applies, reason in checks if applies), None)
 
 
 _NEED_VOTES: Final = ("full consensus", "consensus", "strong support but significant opposition")
-"""Outcomes that cannot be declared where too few voted for any result."""
+"""Designations that cannot be chosen if too few members voted."""
 
 
 def find_outcome(typed: str, among: Sequence[str]) -> str | None:
-    """The outcome whose name, or its beginning, was typed. None where that is not clear."""
-    wanted = _folded(typed)
-    exact = [each for each in among if _folded(each) == wanted]
-    matches = exact or [each for each in among if wanted and _folded(each).startswith(wanted)]
+    """Return the designation that the input names in full or by prefix, or None without a unique match."""
+    query = _folded(typed)
+    exact = [designation for designation in among if _folded(designation) == query]
+    matches = exact or [
+        designation for designation in among if query and _folded(designation).startswith(query)
+    ]
     return matches[0] if len(matches) == 1 else None
 
 
@@ -113,22 +124,25 @@ def _folded(typed: str) -> str:
     return " ".join(typed.casefold().replace("-", " ").replace("_", " ").split())
 
 
-# Time and support
+# Deadlines and appeal stages
 
 
 def deadline(at: datetime, length: timedelta) -> datetime:
-    """`length` after `at`, rounded up to a minute: people are told deadlines to the minute."""
+    """Return `start + duration`, rounded up to the minute because deadlines are displayed to the minute."""
     until = at + length
-    whole = until.replace(second=0, microsecond=0)
-    return whole if whole == until else whole + timedelta(minutes=1)
+    truncated = until.replace(second=0, microsecond=0)
+    return truncated if truncated == until else truncated + timedelta(minutes=1)
 
 
 def answer_within(ladder: Sequence[AppealStage]) -> timedelta:
-    """How long a challenge may wait for its answer."""
+    """Return the time allowed for responding to a challenge."""
     return (ladder[0].within if ladder else None) or ANSWER_WITHIN
 
 
 def bodies(ladder: Sequence[AppealStage]) -> tuple[AppealStage, ...]:
-    """Who decides on appeals, one after the other. The first step of a ladder answers the challenge; without more
-    steps, a neutral facilitator of the group decides (an empty name)."""
+    """List the stages that hear appeals, in order.
+
+    A charter's first stage responds to the challenge and is left out. If there is no other, a neutral
+    facilitator decides, which is represented by a stage with an empty name.
+    """
     return tuple(ladder[1:]) or (AppealStage(""),)

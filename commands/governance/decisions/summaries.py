@@ -1,4 +1,4 @@
-"""New."""
+"""Decisions in digests, agendas, minutes, calendars, reports and webhooks."""
 
 from __future__ import annotations
 
@@ -25,50 +25,54 @@ from storage.session import UnitOfWork
 
 
 def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Outcomes that have to be declared, and reviews."""
-    for awaited in pending_outcomes.within(context.tx, context.group.id):
-        due_at, card = awaited.due_at, ("poll card", awaited.poll_key)
+    """Yield digest lines for the determinations and reviews that are due by the end of the period."""
+    for pending in pending_outcomes.within(context.tx, context.group.id):
+        due_at, card = pending.due_at, ("poll card", pending.poll_key)
         if due_at < context.until:
             text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.now
-            yield SummaryItem(due_at, text, urgent=urgent, title=awaited.question, card=card)
+            yield SummaryItem(due_at, text, urgent=urgent, title=pending.question, card=card)
     for decision in decisions.ahead(context.tx, context.group.id, context.now):
-        at = decision.review_at
-        if at is not None and context.now < at < context.until and decision.is_in_force:
-            text = Text("Review {due}.", due=RelativeTime(at))
-            yield SummaryItem(at, text, title=decision.question, card=("poll card", decision.poll_key))
+        review_at = decision.review_at
+        if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
+            text = Text("Review {due}.", due=RelativeTime(review_at))
+            yield SummaryItem(review_at, text, title=decision.question, card=("poll card", decision.poll_key))
 
 
 def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For a meeting: polls whose outcome nobody has declared, and decisions that are due for review."""
-    for awaited in pending_outcomes.within(context.tx, context.group.id):
-        poll = polls.find_in_any_group(context.tx, awaited.poll_key)
+    """Yield agenda suggestions for polls without an outcome and decisions that are due for review."""
+    for pending in pending_outcomes.within(context.tx, context.group.id):
+        poll = polls.find_in_any_group(context.tx, pending.poll_key)
         if poll is not None:
-            text = Text("The outcome is due {due}.", due=RelativeTime(awaited.due_at))
-            yield SummaryItem(awaited.since, text, title=awaited.question, about=poll.short)
+            text = Text("The outcome is due {due}.", due=RelativeTime(pending.due_at))
+            yield SummaryItem(pending.since, text, title=pending.question, about=poll.short)
     for decision in decisions.ahead(context.tx, context.group.id, context.since):
-        at = decision.review_at
-        if at is not None and at < context.until and decision.is_in_force:
+        review_at = decision.review_at
+        if review_at is not None and review_at < context.until and decision.is_in_force:
             yield SummaryItem(
-                at, Text("Review {due}.", due=RelativeTime(at)), title=decision.question, about=decision.poll
+                review_at,
+                Text("Review {due}.", due=RelativeTime(review_at)),
+                title=decision.question,
+                about=decision.poll,
             )
 
 
 def minutes_of_outcome(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    """Return the line in the minutes for a determined outcome, or None if there is no such decision."""
     decision = decisions.find_by_number(tx, group_id, *parse_item_id(short, "d"))
     return None if decision is None else results.minutes_line(tx, get_poll(tx, decision))
 
 
 def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    """The same dates, for a calendar."""
-    for awaited in pending_outcomes.within(tx, group_id):
-        poll = polls.find_in_any_group(tx, awaited.poll_key)
-        if awaited.due_at > since and poll is not None:
+    """Yield calendar events for the determination deadlines and review dates after `since`."""
+    for pending in pending_outcomes.within(tx, group_id):
+        poll = polls.find_in_any_group(tx, pending.poll_key)
+        if pending.due_at > since and poll is not None:
             yield CalendarEvent(
-                uid=f"{awaited.poll_key}-outcome",
+                uid=f"{pending.poll_key}-outcome",
                 sequence=0,
-                title=Text("Outcome is due: {question}", question=awaited.question),
-                starts=awaited.due_at,
-                changed=awaited.since,
+                title=Text("Outcome is due: {question}", question=pending.question),
+                starts=pending.due_at,
+                changed=pending.since,
                 began=poll.opens_at,
             )
     for decision in decisions.ahead(tx, group_id, since):
@@ -87,61 +91,72 @@ def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEv
 def _in_period(
     context: SummaryContext[UnitOfWork],
 ) -> Iterable[tuple[Decision, PollOutcome, History, Progress]]:
-    """The decisions of that time, and earlier ones that were open or changed in it. Each as it was at its end."""
+    """Yield the period's decisions and earlier ones still worked on, with their progress at its end."""
     tx, public = context.tx, context.is_outside
     for row in closed.decided_between(tx, context.group.id, context.since, context.until, context.begins):
         assert row.decision is not None
         history = history_of(tx, row.decision)
-        then = history.progress(context.until)
+        progress = history.progress(context.until)
         if not row.decision.is_in_force and row.decision.changed_at <= context.until:
-            then = Progress(context.until, {})  # Nobody carries out what was replaced or set aside.
-        has_changed = any(context.since < step.at <= context.until for step in history.steps)
-        is_worked_on = then.is_followed and (has_changed or then.is_open)
+            # A decision that was superseded or set aside is not implemented.
+            progress = Progress(context.until, {})
+        has_changed = any(context.since < event.at <= context.until for event in history.steps)
+        is_worked_on = progress.is_followed and (has_changed or progress.is_open)
         if row.decision.decided_at > context.since or is_worked_on:
-            yield row.decision, results.get_outcome(tx, row, public=public), history, then
+            yield row.decision, results.get_outcome(tx, row, public=public), history, progress
 
 
 def carried_out(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    for decision, outcome, _, then in _in_period(context):
-        how_far = views.brief(then)
-        text = Text("{word} {text}", word=outcome.brief, text=how_far) if how_far else outcome.brief
+    """Yield a report line with the outcome and status of each decision made or worked on in the period."""
+    for decision, outcome, _, progress in _in_period(context):
+        status = views.brief(progress)
+        text = Text("{word} {text}", word=outcome.brief, text=status) if status else outcome.brief
         yield SummaryItem(decision.decided_at, text, title=decision.question, about=decision.short)
 
 
 def summary(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """The decisions of the period, in numbers. Outcomes that were set aside on appeal do not count."""
-    every = [each for each in _in_period(context) if each[1].adopted is not None]
-    new = [(history, then) for decision, _, history, then in every if decision.decided_at > context.since]
-    in_force, declined = (
-        [then for _, then in new if then.parts],
+    """Yield report lines that count the period's decisions by implementation status.
+
+    Outcomes that were set aside on appeal are not counted.
+    """
+    rows = [row for row in _in_period(context) if row[1].adopted is not None]
+    new = [
+        (history, progress) for decision, _, history, progress in rows if decision.decided_at > context.since
+    ]
+    in_force, not_adopted = (
+        [progress for _, progress in new if progress.parts],
         sum(not history.adopted for history, _ in new),
     )
     yield SummaryItem(
-        context.since, views.decided(len(new), in_force, declined, len(new) - len(in_force) - declined)
+        context.since, views.decided(len(new), in_force, not_adopted, len(new) - len(in_force) - not_adopted)
     )
-    if earlier := [then for decision, _, _, then in every if decision.decided_at <= context.since]:
+    if earlier := [progress for decision, _, _, progress in rows if decision.decided_at <= context.since]:
         yield SummaryItem(context.since, with_label(Text("Earlier decisions:"), views.of_several(earlier)))
-    if parts := [then for _, _, history, then in every if history.titles and then.is_followed]:
-        states = Counter(part.state for then in parts for part in then.parts.values())
-        late = sum(len({number for number, _ in then.late}) for then in parts)
-        yield SummaryItem(context.since, with_label(Text("Their parts:"), views.counted(states, late)))
+    if multipart := [progress for _, _, history, progress in rows if history.titles and progress.is_followed]:
+        statuses = Counter(item.state for progress in multipart for item in progress.parts.values())
+        overdue = sum(len({number for number, _ in progress.late}) for progress in multipart)
+        yield SummaryItem(context.since, with_label(Text("Their parts:"), views.counted(statuses, overdue)))
 
 
 def summary_of(ctx: CommandContext[UnitOfWork], short: str) -> DecisionSummary | None:
-    """None while parts wait for their outcome."""
+    """Return a decision's public outcome and implementation status, for use by integrations.
+
+    Returns:
+        None if there is no such decision, as is the case while some of its items have no outcome.
+    """
     tx = ctx.tx
     decision = decisions.find_by_number(tx, ctx.group.id, parse_id_number(short, "d"))
     if decision is None:
         return None
     row = closed.of(tx, decision.poll_id)
     outcome = results.get_outcome(tx, row, public=True)
-    now = history_of(tx, decision).progress(ctx.now)
+    progress = history_of(tx, decision).progress(ctx.now)
     return DecisionSummary(
         entry=web_pages.entry(ctx, row, outcome),
         poll=decision.poll,
         asked_at=decision.asked_at,
         adopted=outcome.adopted,
-        progress=now.state.value if now.parts else "",
-        is_done=now.state is ImplementationStatus.DONE,
-        parts={number: part.state.value for number, part in now.parts.items() if number != WHOLE},
+        progress=progress.state.value if progress.parts else "",
+        is_done=progress.state is ImplementationStatus.DONE,
+        parts={number: item.state.value for number, item in progress.parts.items() if number != WHOLE},
     )

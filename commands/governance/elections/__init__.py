@@ -1,4 +1,4 @@
-"""Elections and terms: from the call for names to places that have an end."""
+"""Elections and terms of office: nominations, the vote, vacancies and expired terms."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The commands about elections and terms, as people type them."""
+"""Command declarations for elections and terms of office."""
 
 from datetime import datetime
 from enum import StrEnum
@@ -35,14 +35,15 @@ EXPIRE_OFFERS_JOB: Final = "election offers"
 
 MOST_PLACES = 25
 STATEMENT = 600
-"""Characters of what somebody says who stands."""
+"""Maximum length of a candidate's statement, in characters."""
 GROUP = "group with terms"
+"""The entity type that the election jobs take as their subject."""
 
 _poll = EntityParam("poll", description=Text("which election"))
 
 
 class Elected(StrEnum):
-    """What people can be elected to."""
+    """A role that can be filled by an election."""
 
     COORDINATOR = "coordinator"
     FACILITATOR = "facilitator"
@@ -145,7 +146,7 @@ class Stand(Command):
 
 
 class Nominate(Command):
-    """Unlike `Stand`, it requires a nominee, so that it never makes the caller a candidate by omission."""
+    """A nomination. The nominee is required, so that the caller never becomes a candidate by omission."""
 
     path = "election nominate"
     title = Text("Nominate somebody")

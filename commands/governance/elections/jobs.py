@@ -23,16 +23,16 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     people.lock_group(tx, group.id)
     ctx = replace(ctx, group_or_none=group, now=max(ctx.now, tx.last_at(people.get_group(tx, group.id))))
     for election in () if group.stage is GroupStatus.CLOSED else elections.current(tx, group.id, ctx.now):
-        for each in elections.list_candidates(tx, election.id):
+        for candidate in elections.list_candidates(tx, election.id):
             if (
-                each.stage == CandidateStatus.ASKED
-                and each.offered_at
-                and each.offered_at + OFFER_PERIOD <= ctx.now
+                candidate.stage == CandidateStatus.ASKED
+                and candidate.offered_at
+                and candidate.offered_at + OFFER_PERIOD <= ctx.now
             ):
-                elections.to_change(tx, each).stage = CandidateStatus.DECLINED
+                elections.to_change(tx, candidate).stage = CandidateStatus.DECLINED
                 poll = lookup.last_poll(tx, election.key)
                 audit.log_event(
-                    ctx, "election.offer-expired", poll, {"participant": each.participant}, by=None
+                    ctx, "election.offer-expired", poll, {"participant": candidate.participant}, by=None
                 )
         update_offers(ctx, election)
 

@@ -18,7 +18,7 @@ from storage.session import UnitOfWork
 
 
 def last_poll(tx: UnitOfWork, key: str) -> PollBase:
-    """The vote of an election, or its call for names as long as there is no vote."""
+    """Return an election's vote, or its call for nominations if the vote has not opened."""
     poll = consequences.last_about(tx, elections.VOTE, key) or consequences.last_about(
         tx, elections.CALL, key
     )
@@ -27,64 +27,76 @@ def last_poll(tx: UnitOfWork, key: str) -> PollBase:
 
 
 def own(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
+    """Return the caller's entry among the candidates, or None."""
     number = ctx.membership_or_none.number if ctx.membership_or_none else 0
-    return next((each for each in candidates if each.participant == number), None)
+    return next((candidate for candidate in candidates if candidate.participant == number), None)
 
 
 def list_at_stake(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
     """List the current holders whose terms end with the result, as fixed when nominations opened."""
-    numbers = (each.participant for each in elections.list_candidates(tx, election.id) if each.at_stake)
-    held = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
-    return [seat for seat in held if seat is not None and seat.role is election.gives]
+    numbers = (
+        candidate.participant
+        for candidate in elections.list_candidates(tx, election.id)
+        if candidate.at_stake
+    )
+    members = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
+    return [member for member in members if member is not None and member.role is election.gives]
 
 
 def holders(
     tx: UnitOfWork, election: Election, but: Iterable[memberships.Member] = ()
 ) -> list[memberships.Member]:
-    """Who has a place that counts for their organisation. Nobody, where there is no limit."""
-    everybody = (
+    """List the holders of the elected role who count towards the affiliation limit, if there is one."""
+    members = (
         memberships.with_role(tx, election.group_id, election.gives.value)
         if election.per_organisation
         else ()
     )
-    left_out = {seat.number for seat in but}
-    return [seat for seat in everybody if seat.number not in left_out]
+    excluded = {member.number for member in but}
+    return [member for member in members if member.number not in excluded]
 
 
 def room_of_organisations(election: Election, staying: Iterable[memberships.Member]) -> Callable[[str], int]:
-    """How many places an organisation can get, beside those of its people who are `staying`."""
-    held = Counter(confusable_skeleton(seat.affiliation) for seat in staying)
+    """Return a function that tells how many more seats an organisation can win.
 
-    def room(organisation: str) -> int:
-        name = confusable_skeleton(organisation)
+    Seats of the `continuing` office holders count towards the limit.
+    """
+    held = Counter(confusable_skeleton(member.affiliation) for member in staying)
+
+    def count_available(organization: str) -> int:
+        name = confusable_skeleton(organization)
         is_limited = election.per_organisation and name
         return max(0, election.per_organisation - held[name]) if is_limited else opening.MOST_RANKED
 
-    return room
+    return count_available
 
 
 def find_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
     if poll.purpose != elections.VOTE or elections.get_by_key(ctx.tx, poll.subject).until <= ctx.now:
         return None
-    mine = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    return mine if mine is not None and mine.stage == CandidateStatus.ASKED else None
+    candidate = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    return candidate if candidate is not None and candidate.stage == CandidateStatus.ASKED else None
 
 
 def list_leavers(tx: UnitOfWork, election: Election, everybody: Iterable[Candidate]) -> list[Candidate]:
-    """List those who have vacated a seat. Somebody who has only left the channel may return, and keeps theirs."""
+    """List the winners who have vacated their seat.
+
+    Anyone who has only left the channel may return, and keeps their seat.
+    """
     held = (
-        (each, memberships.find_by_number(tx, election.group_id, each.participant))
-        for each in everybody
-        if each.has_place
+        (candidate, memberships.find_by_number(tx, election.group_id, candidate.participant))
+        for candidate in everybody
+        if candidate.has_place
     )
-    return [each for each, seat in held if seat is None or seat.mandate_poll_id is None]
+    return [candidate for candidate, member in held if member is None or member.mandate_poll_id is None]
 
 
 def is_current(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """Return whether a poll is the one of its election to suggest."""
+    """Return whether a poll is worth suggesting: it is open, or has a vacant seat on offer to the caller."""
     return poll.ended_at is None or find_offer(ctx, poll) is not None
 
 
 def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+    """Return the group that an election job names by its id."""
     return people.get_group(ctx.tx, int(typed))

@@ -25,23 +25,25 @@ STOOD = DailyQuota(
     facilitator=20,
     text=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
 )
-"""Each time stays in the record."""
+"""The daily limit on standing and nominating, since each adds a permanent audit entry."""
 
 
 def may_ask_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError unless its election is over, and has filled no place."""
+    """Check that the poll belongs to an election that has ended without filling a seat."""
     if poll.purpose not in (elections.CALL, elections.VOTE):
         raise CommandError(Text("This poll is no election."))
-    last = last_poll(ctx.tx, poll.subject)
-    if last.ended_at is None or consequences.waits_for_draw(ctx.tx, last):
-        raise CommandError(Text("This election is not over yet."), buttons=(views.details_button(last),))
+    latest = last_poll(ctx.tx, poll.subject)
+    if latest.ended_at is None or consequences.waits_for_draw(ctx.tx, latest):
+        raise CommandError(Text("This election is not over yet."), buttons=(views.details_button(latest),))
     if any(
-        each.stage == CandidateStatus.ELECTED for each in elections.list_candidates_for_poll(ctx.tx, poll)
+        candidate.stage == CandidateStatus.ELECTED
+        for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
     ):
-        raise CommandError(Text("This election has its result."), buttons=(views.details_button(last),))
+        raise CommandError(Text("This election has its result."), buttons=(views.details_button(latest),))
 
 
 def may_stand(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check that the poll is an open call for nominations."""
     if poll.purpose == elections.VOTE:
         raise CommandError(Text("The time for names is over."), buttons=(views.details_button(poll),))
     if poll.purpose != elections.CALL:
@@ -71,8 +73,8 @@ def require_eligible(
             name=seat.name,
         )
         raise CommandError(text, buttons=(views.details_button(poll),))
-    staying = holders(ctx.tx, election, but=(*list_at_stake(ctx.tx, election), seat))
-    if not room_of_organisations(election, staying)(seat.affiliation):
+    continuing = holders(ctx.tx, election, but=(*list_at_stake(ctx.tx, election), seat))
+    if not room_of_organisations(election, continuing)(seat.affiliation):
         text = Text(
             "{organisation} has all its places already, so you cannot stand.", organisation=seat.affiliation
         )
@@ -93,24 +95,29 @@ def require_nomination_quota(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def require_ballot_space(everybody: Iterable[Candidate], mine: Candidate | None) -> None:
-    if sum(each.stands for each in everybody if each != mine) >= opening.MOST_RANKED:
+    """Check that the ranked ballot has space for the caller besides the other candidates."""
+    if sum(candidate.stands for candidate in everybody if candidate != mine) >= opening.MOST_RANKED:
         raise CommandError(Text("A ranking has room for {most}.", most=opening.MOST_RANKED))
 
 
 def may_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
-    """Until the vote closes. Raises CommandError."""
-    mine = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    if mine is None or (
-        mine.stage in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
-        and not mine.is_nominated
+    """Return the caller's candidacy or nomination, which can be given up until the vote closes.
+
+    Raises:
+        CommandError: The caller is neither a candidate nor a pending nominee, or the election is over.
+    """
+    own_candidate = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    if own_candidate is None or (
+        own_candidate.stage in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
+        and not own_candidate.is_nominated
     ):
         raise CommandError(Text("You do not stand in this election."))
-    last = last_poll(ctx.tx, poll.subject)
-    if mine.is_nominated and last.purpose == elections.VOTE:
+    latest = last_poll(ctx.tx, poll.subject)
+    if own_candidate.is_nominated and latest.purpose == elections.VOTE:
         raise CommandError(Text("You do not stand in this election."))
-    if last.ended_at is not None or last.closes_at <= ctx.now:
-        raise CommandError(Text("This election is over."), buttons=(views.details_button(last),))
-    return mine
+    if latest.ended_at is not None or latest.closes_at <= ctx.now:
+        raise CommandError(Text("This election is over."), buttons=(views.details_button(latest),))
+    return own_candidate
 
 
 def require_can_nominate(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:

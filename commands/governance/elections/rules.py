@@ -11,10 +11,11 @@ from storage.elections import Election
 from storage.members import terms_of_office
 
 WEEK = timedelta(days=7)
-"""So long at least where a coordinator's term can end, as at CNCF. And so long when it is asked again."""
+"""The shortest nomination period if a coordinator's term can end (as at CNCF), and that of a repeated election."""
 LEEWAY = timedelta(days=1)
-"""The same day of next week is a week, at any hour."""
+"""Tolerance that lets the same day of next week count as a week, at any hour."""
 OFFER_PERIOD = timedelta(days=14)
+"""The time that a runner-up has to accept a vacant seat."""
 
 
 def is_short_period(opens: datetime, closes: datetime) -> bool:
@@ -25,17 +26,30 @@ def is_short_period(opens: datetime, closes: datetime) -> bool:
 def vote_closes(
     group: Group, asked_at: datetime, named_at: datetime, least: timedelta, opens: datetime | None = None
 ) -> datetime:
-    """Members vote for as many days as people could stand, to the end of the last one. Less than a day is taken to the
-    minute. `least`: the shortest vote that the rules allow. `opens`: where that is later than planned."""
+    """Return when the vote of an election closes.
+
+    The vote lasts as many days as the nominations did, until the end of the last day. A period of less than
+    a day is repeated to the minute.
+
+    Args:
+        group: The group whose time zone decides when a day ends.
+        nominations_opened_at: Start of the nomination period.
+        nominations_closed_at: End of the nomination period.
+        min_duration: The shortest vote that the group's rules allow.
+        opens_at: When the vote opens, if that is later than the end of the nominations.
+    """
     opens = opens or named_at
     if named_at - asked_at < DAY:
         return opens + max(named_at - asked_at, least)
     days = round((start_of_day(named_at, group.zone) - start_of_day(asked_at, group.zone)) / DAY)
-    # A timer comes a little after 23:59, and that must not cost a day.
-    soonest = (opens + least).replace(second=0, microsecond=0)
-    return max(end_of_day(opens, group.zone, days), end_of_day(soonest, group.zone))
+    # The job runs slightly after 23:59, which must not add a day.
+    earliest = (opens + least).replace(second=0, microsecond=0)
+    return max(end_of_day(opens, group.zone, days), end_of_day(earliest, group.zone))
 
 
 def counted_at(election: Election, at: datetime) -> datetime:
-    """The moment at which free places are counted. The result ends some terms, so those places count as free."""
+    """Return the time as of which free seats are counted.
+
+    An election of members ends the terms that expire soon, so those seats count as free.
+    """
     return at + terms_of_office.SOON if election.gives is Role.MEMBER else at

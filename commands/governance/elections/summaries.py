@@ -18,19 +18,22 @@ from storage.session import UnitOfWork
 
 
 def on_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    if over := terms_of_office.over(context.tx, context.group.id, context.now):
-        yield SummaryItem(context.now, terms_ended(seat.term_until for seat in over))
+    """Yield a pinned-card line if any terms of office have expired."""
+    if expired := terms_of_office.over(context.tx, context.group.id, context.now):
+        yield SummaryItem(context.now, terms_ended(member.term_until for member in expired))
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """Who coordinates and until when, terms that are over, and free places."""
+    """Render the coordinators, expired terms and free seats for the group's page."""
     tx, group = ctx.tx, ctx.group
     if group.stage is GroupStatus.CLOSED:
         return ()
     rows: list[tuple[LazyText, LazyText]] = []
     if coordinators := memberships.list_coordinators(tx, group.id):
         rows.append((Text("Who coordinates"), join_lines(*map(views.holder, coordinators))))
-    if over := terms_of_office.over(tx, group.id, ctx.now):
-        rows.append((Text("Terms", context="of office"), terms_ended(seat.term_until for seat in over)))
+    if expired := terms_of_office.over(tx, group.id, ctx.now):
+        rows.append(
+            (Text("Terms", context="of office"), terms_ended(member.term_until for member in expired))
+        )
     rows += ((Text("Places"), free) for free in seat_limits.free(tx, group.id, ctx.now))
     return (FieldList(tuple(rows)),) if rows else ()

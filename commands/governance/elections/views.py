@@ -1,4 +1,4 @@
-"""What people see of elections and terms."""
+"""Rendering of elections and terms of office."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from storage.members.terms_of_office import Office
 from storage.polls.polls import PollBase
 
 NAMED = 20
-"""Names in one sentence. Others are counted."""
+"""Names that are listed in one sentence. Any others are only counted."""
 _AGAIN = Text("Ask again")
 NOMINATE = Text("Nominate somebody")
 
@@ -37,28 +37,34 @@ def _button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button
 
 
 def details_button(poll: PollBase) -> Button:
+    """Make the button that shows a poll's details."""
     return _button(poll, Text("Details"), "poll show")
 
 
 def vote_button(poll: PollBase) -> Button:
+    """Make the button that leads from the call for nominations to the vote."""
     return _button(poll, Text("Show the vote"), "poll show")
 
 
 def again_button(poll: PollBase, label: LazyText = _AGAIN) -> Button:
+    """Make the button that repeats a failed election."""
     return _button(poll, label, "election again")
 
 
 def stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
+    """Make the button that opens the form for standing, or for editing one's statement."""
     return _button(
         poll, Text("Edit statement") if has_stood else Text("Stand"), "election stand", window="yes"
     )
 
 
 def nominate_button(poll: PollBase) -> Button:
+    """Make the button that nominates another member."""
     return _button(poll, NOMINATE, "election nominate")
 
 
 def decline_button(poll: PollBase) -> Button:
+    """Make the button that declines a nomination or a vacant seat."""
     return _button(poll, Text("Decline"), "election withdraw")
 
 
@@ -68,32 +74,34 @@ def make_answer_buttons(poll: PollBase) -> tuple[Button, ...]:
 
 
 def withdraw_button(poll: PollBase) -> Button:
+    """Make the button that withdraws the caller's candidacy."""
     return _button(poll, Text("Stand no longer"), "election withdraw")
 
 
 def elect_button(group_id: int) -> Button:
+    """Make the button that opens a new election."""
     return make_button(Text("New election"), "election open", group_id)
 
 
 def names(holders: Sequence[Member]) -> LazyText:
-    return Text("{answers}.", answers=list_with_overflow([seat.name for seat in holders], NAMED))
+    """Format members' names as a sentence, abbreviating a long list."""
+    return Text("{answers}.", answers=list_with_overflow([member.name for member in holders], NAMED))
 
 
 def place(election: Election) -> LazyText:
+    """Format the role that an election awards, with the end of its term."""
     return with_term(format_role(election.gives), election.until)
 
 
 def holder(seat: Member) -> LazyText:
+    """Format a member's name, adding the end of the term for a coordinator who has one."""
     if seat.term_until is None or seat.role is not Role.COORDINATOR:
         return name_or_erased(seat.name)
     return Text("{name}, until {day}", name=seat.name, day=term_day(seat.term_until))
 
 
-# The election
-
-
 def about(election: Election, going: Sequence[Member]) -> Paragraph:
-    """`going`: whose places it is about."""
+    """Render the number of seats, the outgoing holders and the affiliation limit."""
     texts: list[LazyText] = [
         Plural("{n} place: {place}.", "{n} places: {place}.", n=election.places, place=place(election))
     ]
@@ -111,14 +119,17 @@ def about(election: Election, going: Sequence[Member]) -> Paragraph:
 
 
 def posted(poll: PollBase, election: Election, going: Sequence[Member]) -> Reply:
-    until = Text("People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at))
-    back = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
-    summary = Paragraph(join_lines(about(election, going).text, until))
-    return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), summary, ButtonRow(back)))
+    """Render the confirmation that nominations have opened, with an Undo button."""
+    deadline = Text(
+        "People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at)
+    )
+    undo_buttons = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    summary = Paragraph(join_lines(about(election, going).text, deadline))
+    return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), summary, ButtonRow(undo_buttons)))
 
 
 def question(standing: Sequence[str], election: Election) -> LazyText:
-    """Where there is a single candidate."""
+    """Format the yes/no question of an election with a single candidate."""
     return Text(
         "Do you elect {names} as {role} until {day}?",
         names=join_and(*standing),
@@ -128,41 +139,46 @@ def question(standing: Sequence[str], election: Election) -> LazyText:
 
 
 def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over: bool) -> Iterator[Block]:
-    """After the vote, in the order of its result."""
-    listed = (each for each in everybody if each.option or (each.stands and not is_over))
-    for each in sorted(listed, key=lambda each: (not each.rank, each.rank)):
-        notes: list[TextArg] = [each.organisation] if each.organisation else []
-        if each.term > 1:
-            notes.append(in_a_row(each.term))
-        if each.stage == CandidateStatus.WITHDREW or not (each.role or each.rank):
+    """Render a paragraph for each candidate, in the order of the result once there is one."""
+    listed = (candidate for candidate in everybody if candidate.option or (candidate.stands and not is_over))
+    for candidate in sorted(listed, key=lambda candidate: (not candidate.rank, candidate.rank)):
+        notes: list[TextArg] = [candidate.organisation] if candidate.organisation else []
+        if candidate.term > 1:
+            notes.append(in_a_row(candidate.term))
+        if candidate.stage == CandidateStatus.WITHDREW or not (candidate.role or candidate.rank):
             notes.append(Text("no longer standing"))
-        if each.stage == CandidateStatus.FOLLOWED:
+        if candidate.stage == CandidateStatus.FOLLOWED:
             notes.append(Text("followed later"))
-        name = Bold(name_or_erased(each.name))
+        name = Bold(name_or_erased(candidate.name))
         title = (
             Text("{name}: {term}.", name=name, term=join_commas(notes)) if notes else Text("{who}", who=name)
         )
         yield Paragraph(
-            join_lines(title, text_or_erased(each.statement)) if each.statement and with_statements else title
+            join_lines(title, text_or_erased(candidate.statement))
+            if candidate.statement and with_statements
+            else title
         )
 
 
 def stands(poll: PollBase, statement: str) -> Reply:
+    """Render the confirmation that the caller is a candidate."""
     buttons = ButtonRow((stand_button(poll, has_stood=True), withdraw_button(poll)))
     quoted = (Paragraph(text_or_erased(statement)),) if statement else ()
     return Reply((StatusLine(Text("You stand:"), verbatim(poll.question)), *quoted, buttons))
 
 
 def withdrew(poll: PollBase, back: Sequence[Button]) -> Reply:
+    """Render the confirmation that the caller has withdrawn."""
     return Reply((StatusLine(Text("You stand no longer:"), verbatim(poll.question)), ButtonRow(tuple(back))))
 
 
 def can_stand(poll: PollBase, elsewhere: str) -> InboxItem:
+    """Render the inbox item that invites a member to stand for election."""
     closes = RelativeTime(poll.closes_at)
     text = Text("{question} Stand by {closes}.", question=Bold(end_sentence(poll.question)), closes=closes)
-    until = with_group_name(elsewhere, Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at)))
-    listed = ListItem(
-        poll.short, verbatim(poll.question), until, poll.closes_at, buttons=(stand_button(poll),)
+    deadline = with_group_name(elsewhere, Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at)))
+    list_item = ListItem(
+        poll.short, verbatim(poll.question), deadline, poll.closes_at, buttons=(stand_button(poll),)
     )
     buttons = stand_button(poll), details_button(poll)
     return InboxItem(
@@ -171,7 +187,7 @@ def can_stand(poll: PollBase, elsewhere: str) -> InboxItem:
         due=poll.closes_at,
         at_once=False,
         has_card=True,
-        page=listed,
+        page=list_item,
     )
 
 
@@ -191,9 +207,6 @@ def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: st
         key=f"{poll.key} nomination",
         page=poll.short,
     )
-
-
-# Later
 
 
 def render_vacancy(
@@ -233,17 +246,19 @@ def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhe
 
 
 def stay(coordinators: Sequence[str]) -> LazyText:
+    """Format the notice that coordinators remain in office until members have voted."""
     return Text("Coordinators stay until members have voted: {names}.", names=join_and(*coordinators))
 
 
 def released(going: Sequence[Member], staying: Sequence[str], group_id: int, back: Sequence[Button]) -> Reply:
+    """Render the new roles of those whose terms were ended, and the coordinators who remain."""
     texts: list[LazyText] = []
     for role, label in (
         (Role.MEMBER, Text("Members from now on:")),
         (Role.OBSERVER, Text("Observers from now on:")),
     ):
-        if some := [seat for seat in going if Office.after_term(seat).role is role]:
-            texts.append(Text("{label} {names}", label=Bold(label), names=names(some)))
+        if affected := [member for member in going if Office.after_term(member).role is role]:
+            texts.append(Text("{label} {names}", label=Bold(label), names=names(affected)))
     if staying:
         return Reply.of(join_lines(*texts, stay(staying)), *back, elect_button(group_id))
     return Reply.of(join_lines(*texts), *back)

@@ -1,4 +1,4 @@
-"""Requests: a group asks another one, or anybody in its family, and gets an answer."""
+"""Liaison requests: one group asks another, or any related group, and gets a response."""
 
 from __future__ import annotations
 
@@ -51,7 +51,9 @@ feature = Feature[UnitOfWork](
             which=Text("Which request do you mean?"),
             began=lookup.public_since,
         ),
-        Lookup("receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.typed),
+        Lookup(
+            "receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.unique_name
+        ),
     ),
     messages=(
         MessageType(transitions.OFFER, notifications.offer_card),
@@ -68,7 +70,7 @@ feature = Feature[UnitOfWork](
         hooks.group_page(summaries.on_group_page),
         hooks.email_updates(notifications.answers),
     ),
-    # None is a `PublicEntry`: they have the words of other groups.
+    # None of these is public, because they quote other groups.
     audit={
         "request.asked": Text("Request sent"),
         "request.offered": Text("Request for anybody"),

@@ -1,4 +1,4 @@
-"""The commands about requests between groups, as people type them."""
+"""Command declarations for liaison requests."""
 
 from datetime import datetime
 from typing import Annotated
@@ -67,7 +67,10 @@ class List(Command):
 
 
 class OfRequest(Command):
-    """What is done with one request. A member who took an offer needs no higher role for it."""
+    """Base class of the commands about one request.
+
+    A member who claimed an open offer needs no higher role to work on it.
+    """
 
     request: Annotated[LiaisonRequest, EntityParam("request", description=Text("which request, such as Q-1"))]
 

@@ -10,7 +10,7 @@ from storage.session import UnitOfWork
 
 
 def follow_up_request(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Let an offer lapse that nobody accepted, or send a reminder of a request that is still unanswered."""
+    """Let an unclaimed offer lapse, or send a reminder of a request that still needs a response."""
     if request.state == RequestStatus.OFFERED and request.due_at <= ctx.now:
         transitions.take(ctx, request, Kind.LAPSED, state=RequestStatus.LAPSED)
     elif request.owes_answer:

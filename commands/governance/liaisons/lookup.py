@@ -1,4 +1,4 @@
-"""Finds requests and whom they are for, and works out what one reader may know of a request."""
+"""Finding liaison requests and their recipients, and deciding what a viewer may see of a request."""
 
 from __future__ import annotations
 
@@ -28,42 +28,55 @@ SUGGESTED = 25
 ANYBODY = "anybody"
 _ANYBODY = keyword_set("anybody anyone")
 MOST_COUNTED = 1000
+"""The maximum number of open requests that the totals above a list take into account."""
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LiaisonRequest:
-    """A request that this group is on. A timer finds it as the group that asks has it."""
+    """Return the request that a short id or key refers to, as the caller's group sees it.
+
+    A job gets the sender's view, and locks the sending group.
+
+    Raises:
+        CommandError: The group is not a party to such a request.
+    """
     tx = ctx.tx
     if ctx.request.actor is SystemActor.CLOCK:
-        if found := liaisons.of_asker(tx, typed):
-            people.lock_group(tx, found.asker_id)
-            found = liaisons.of_asker(tx, typed)
+        if request := liaisons.of_asker(tx, typed):
+            people.lock_group(tx, request.asker_id)
+            request = liaisons.of_asker(tx, typed)
     elif is_key:
-        found = liaisons.by_key(tx, ctx.group.id, typed)
+        request = liaisons.by_key(tx, ctx.group.id, typed)
     else:
-        found = liaisons.by_number(tx, ctx.group.id, parse_id_number(typed, "q"))
-    if found is None:
+        request = liaisons.by_number(tx, ctx.group.id, parse_id_number(typed, "q"))
+    if request is None:
         raise not_found(Text("There is no such request here. To see all: {list}", list=Code("/request list")))
-    return found
+    return request
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the group's requests that match the text, open ones first."""
     if ctx.group_or_none is None:
         return ()
-    every = (
-        each
+    requests = (
+        request
         for is_open in (True, False)
-        for each in liaisons.list_requests(ctx.tx, ctx.group.id, is_open, 4 * SUGGESTED)
+        for request in liaisons.list_requests(ctx.tx, ctx.group.id, is_open, 4 * SUGGESTED)
     )
-    matches = filter_matches(every, typed, suits, lambda each: f"{each.short} {each.text}")
-    return [Suggestion(each.short, views.label(each)) for each in matches[:SUGGESTED]]
+    matches = filter_matches(requests, typed, suits, lambda request: f"{request.short} {request.text}")
+    return [Suggestion(request.short, views.label(request)) for request in matches[:SUGGESTED]]
 
 
 def public_since(request: LiaisonRequest) -> datetime:
-    """For the gate. What a private group asks is on no public page, and neither is what strangers ask."""
+    """Return the time that decides whether the public may see a request.
+
+    Requests from private groups and unsolicited requests get the earliest possible time, which keeps them
+    off public pages.
+    """
     return request.since if request.is_public and not request.is_unknown else datetime.min.replace(tzinfo=UTC)
 
 
 def find_receiver(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
+    """Return the group that the text names, or the recipient that stands for any related group."""
     if normalize_name(typed) in _ANYBODY:
         return Recipient(None)
     return Recipient(ctx.registry.entities["other group"].find(ctx, typed, is_key))
@@ -72,51 +85,55 @@ def find_receiver(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> 
 def suggest_receivers(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
+    """Suggest other groups, and "anybody" for an open offer."""
     others = ctx.registry.entities["other group"].suggest(ctx, typed, accept_all)[: SUGGESTED - 1]
     return [*others, Suggestion(ANYBODY, Text("anybody"))] if normalize_name(typed) in ANYBODY else others
 
 
-# What one reader may know
+# Visibility
 
 
 def read(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, *, with_steps: bool = False) -> Reading:
+    """Return what the caller may see of a request."""
     return reading(ctx.tx, request, ctx.now, public=ctx.is_outside, with_steps=with_steps)
 
 
 def reading(
     tx: UnitOfWork, request: LiaisonRequest, at: datetime, *, public: bool = False, with_steps: bool = False
 ) -> Reading:
-    """For a member of the group that has `request`, or for the `public`. All views are made of this alone.
+    """Return what a member of the request's group, or the public, may see of it.
 
-    A private group is named only to its family, and to the groups that it deals with itself. The public reads neither
-    its name nor its words.
+    All rendering is based on this view alone. A private group is named only to its related groups and to
+    those that it deals with directly. The public sees neither its name nor its words.
     """
     sides = {side.group_id: side for side in liaisons.sides(tx, request.id)}
     known = {request.group_id}
     if not public:
         known |= {
             request.from_id,
-            *(each.group_id for each in sides.values() if each.from_id == request.group_id),
+            *(side.group_id for side in sides.values() if side.from_id == request.group_id),
         }
         if sides.keys() - known:
             known |= {group.id for group in subgroups.list_related_groups(tx, request.group_id)}
     names = {
-        each.group_id: verbatim(each.name)
-        for each in sides.values()
-        if each.group_id in known or each.was_public(at)
+        side.group_id: verbatim(side.name)
+        for side in sides.values()
+        if side.group_id in known or side.was_public(at)
     }
     text = request.text
     if request.is_unknown:  # Any group can call itself "Board of ICANN".
         names[request.asker_id] = with_badge(sides[request.asker_id].name, Text("name chosen by the group"))
         text = disable_links(text)
-    steps = liaisons.steps(tx, request.id) if with_steps else ()
-    told = (
-        _step(tx, each, sides.get(each.group_id), request, public=public)
-        for each in steps
-        if not request.left_at or each.id <= request.left_at
+    events = liaisons.steps(tx, request.id) if with_steps else ()
+    event_views = (
+        _step(tx, event, sides.get(event.group_id), request, public=public)
+        for event in events
+        if not request.left_at or event.id <= request.left_at
     )
-    holder = sides.get(request.holder_id)
-    return Reading(request, text, names, tuple(told), at, is_stuck=holder is not None and holder.is_closed)
+    assignee = sides.get(request.holder_id)
+    return Reading(
+        request, text, names, tuple(event_views), at, is_stuck=assignee is not None and assignee.is_closed
+    )
 
 
 def _step(
@@ -130,14 +147,15 @@ def _step(
             step,
             verbatim(disable_links(step.text) if request.is_unknown else step.text) if step.text else None,
         )
-    outcome = get_outcome(tx, poll, public=True)  # Each group reads the same, and none a single vote.
-    said: LazyText = outcome.full
+    outcome = get_outcome(tx, poll, public=True)  # All groups see the same outcome, without individual votes.
+    text: LazyText = outcome.full
     if poll.question != request.text:
-        said = Text("“{question}” {outcome}", question=poll.question, outcome=said)
-    return StepReading(step, said)
+        text = Text("“{question}” {outcome}", question=poll.question, outcome=text)
+    return StepReading(step, text)
 
 
 def list_visible_requests(
     ctx: CommandContext[UnitOfWork], *, is_open: bool, most: int, skip: int = 0
 ) -> list[LiaisonRequest]:
+    """List the group's open or finished requests that the caller may see."""
     return liaisons.list_requests(ctx.tx, ctx.group.id, is_open, most, skip, ctx.begins, ctx.is_outside)

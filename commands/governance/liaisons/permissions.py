@@ -1,4 +1,4 @@
-"""Who may do what with a request, and which group may ask which. Each raises CommandError."""
+"""Guards for acting on a liaison request, and limits on sending one. Each raises `CommandError`."""
 
 from __future__ import annotations
 
@@ -25,29 +25,32 @@ _OFFERS_LOOKED_AT = 1000
 
 
 def _refusal(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, text: Text) -> CommandError:
-    """With how it stands, which says whose turn it is."""
-    stands = views.status(read(ctx, request))
+    """Make an error that includes the request's status, which tells who has to act next."""
+    status = views.status(read(ctx, request))
     return CommandError(
-        Text("{said} {sentence}", said=text, sentence=stands), buttons=(views.details(request),)
+        Text("{said} {sentence}", said=text, sentence=status), buttons=(views.details(request),)
     )
 
 
 def _must_speak_for_group(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    has_taken = request.holder_id == ctx.group.id and request.taken_by == ctx.membership.number
-    if not has_taken and ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
+    has_claimed = request.holder_id == ctx.group.id and request.taken_by == ctx.membership.number
+    if not has_claimed and ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
         raise permission_denied(role_needed(ctx, Role.FACILITATOR))
 
 
 def may_answer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """The group that has it, and one that has passed it on: that stays responsible."""
-    is_asked = request.holder_id == ctx.group.id or request.asker_id != ctx.group.id
-    if request.left_at or not request.owes_answer or not is_asked:
+    """Check that the caller may respond for the assigned group, or for one that referred the request.
+
+    A group that refers a request remains responsible for it.
+    """
+    is_recipient = request.holder_id == ctx.group.id or request.asker_id != ctx.group.id
+    if request.left_at or not request.owes_answer or not is_recipient:
         raise _refusal(ctx, request, Text("This request does not wait for your group."))
     _must_speak_for_group(ctx, request)
 
 
 def may_work(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """On a request that the group has now."""
+    """Check that the request is assigned to the caller's group, and that the caller may work on it."""
     may_answer(ctx, request)
     if request.holder_id != ctx.group.id:
         raise _refusal(ctx, request, Text("This request does not wait for your group."))
@@ -55,18 +58,20 @@ def may_work(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
 
 
 def must_have_room(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the request's history has not reached `MAX_EVENTS`."""
     if len(liaisons.steps(ctx.tx, request.id)) >= MOST_STEPS:
         raise CommandError(Text("This request has changed very often. End it, and begin a new one."))
 
 
 def may_hand_over(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """To members, or to another group."""
+    """Check that the caller may refer the request to another group, or put it to the members."""
     may_work(ctx, request)
     if consequences.running_about(ctx.tx, ctx.group.id, consequences.REQUEST, request.key):
         raise _refusal(ctx, request, Text("Wait for the result, or cancel the call."))
 
 
 def may_decline(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the caller may decline the request. A subgroup's request has to be answered."""
     may_hand_over(ctx, request)
     if request.is_advice:
         text = Text("This comes from a part of your group. Answer it, even if the answer is no.")
@@ -74,7 +79,7 @@ def may_decline(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> Non
 
 
 def may_move(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """The group that has it, or the one that asks."""
+    """Check that the caller may change the due date, for the sender or the assigned group."""
     if request.asker_id == ctx.group.id and (request.owes_answer or request.state == RequestStatus.OFFERED):
         _must_speak_for_group(ctx, request)
         must_have_room(ctx, request)
@@ -83,6 +88,7 @@ def may_move(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
 
 
 def may_take(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the request is an open offer that the caller's group can claim."""
     if request.left_at or request.state != RequestStatus.OFFERED:
         raise _refusal(ctx, request, Text("Nobody is looked for now."))
     must_have_mandate(ctx, ctx.group.id)
@@ -90,6 +96,7 @@ def may_take(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
 
 
 def may_withdraw(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the caller's group sent the request, and that it is not finished."""
     if request.asker_id != ctx.group.id:
         raise _refusal(ctx, request, Text("Only the group that asks can do this."))
     if request.is_over:
@@ -97,12 +104,14 @@ def may_withdraw(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> No
 
 
 def may_accept(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that the caller's group sent the request, and that there is a response to accept."""
     may_withdraw(ctx, request)
     if request.state not in (RequestStatus.ANSWERED, RequestStatus.DISPUTED):
         raise _refusal(ctx, request, Text("There is no answer yet."))
 
 
 def may_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    """Check that there is a new response to dispute, from a group that is not closed."""
     may_accept(ctx, request)
     must_have_room(ctx, request)
     if read(ctx, request).is_stuck:
@@ -115,6 +124,7 @@ def may_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> Non
 
 
 def must_have_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+    """Check that the group is not a subgroup whose mandate has ended."""
     link = subgroups.find_parent_link(ctx.tx, group_id)
     if link is not None and link.until is not None and link.has_ended(ctx.now):
         text = Text(
@@ -126,47 +136,52 @@ def must_have_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
 
 
 def is_stranger(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> bool:
-    """Whether the caller's group is one to the other: that has not taken up its last request, and never asked it.
+    """Return whether a request from the caller's group to the other would be unsolicited.
 
-    Withdrawing in time does not get around **Not us**.
+    That is so for an unrelated group that did not take up the last request or, if there was none, has never
+    sent one itself. Withdrawing a request in time does not get around having it declined.
     """
     if other.is_close:
         return False
-    last = liaisons.given(ctx.tx, ctx.group.id, other.group.id, MOST_A_DAY)
-    if not last:
+    recent = liaisons.given(ctx.tx, ctx.group.id, other.group.id, MOST_A_DAY)
+    if not recent:
         return not liaisons.given(ctx.tx, other.group.id, ctx.group.id, 1)
     return (
-        last[0].is_unknown
-        or last[0].state == RequestStatus.DECLINED
-        or any(each.state == RequestStatus.DECLINED and each.changed_at > ctx.now - WEEK for each in last)
-        or [each.state for each in last[:MOST_WITHDRAWN]] == [RequestStatus.WITHDRAWN] * MOST_WITHDRAWN
+        recent[0].is_unknown
+        or recent[0].state == RequestStatus.DECLINED
+        or any(
+            request.state == RequestStatus.DECLINED and request.changed_at > ctx.now - WEEK
+            for request in recent
+        )
+        or [request.state for request in recent[:MOST_WITHDRAWN]]
+        == [RequestStatus.WITHDRAWN] * MOST_WITHDRAWN
     )
 
 
 def must_be_heard(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> None:
-    """Whether the other group takes one more request of the caller's group."""
-    tx, own, group = ctx.tx, ctx.group.id, other.group
+    """Check that the other group can receive one more request from the caller's group."""
+    tx, sender_id, group = ctx.tx, ctx.group.id, other.group
     must_have_mandate(ctx, group.id)
-    show = (make_button(Text("Show requests"), "request list", own),)
-    if liaisons.untouched(tx, own, group.id) >= MOST_WAITING:
+    buttons = (make_button(Text("Show requests"), "request list", sender_id),)
+    if liaisons.untouched(tx, sender_id, group.id) >= MOST_WAITING:
         text = Text(
             "{most} of your requests wait at {group}. Withdraw one, or wait until one is taken up.",
             most=MOST_WAITING,
             group=group.name,
         )
-        raise CommandError(text, buttons=show)
-    newest = liaisons.given(tx, own, group.id, MOST_A_DAY)
-    if ctx.registry.has_budgets and len(newest) == MOST_A_DAY and newest[-1].since >= get_quota_start(ctx):
+        raise CommandError(text, buttons=buttons)
+    recent = liaisons.given(tx, sender_id, group.id, MOST_A_DAY)
+    if ctx.registry.has_budgets and len(recent) == MOST_A_DAY and recent[-1].since >= get_quota_start(ctx):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
     if not is_stranger(ctx, other):
         return
-    if newest and newest[0].is_open and newest[0].state == RequestStatus.WAITING:
+    if recent and recent[0].is_open and recent[0].state == RequestStatus.WAITING:
         text = Text("{group} has not taken up your last request. Wait for that.", group=group.name)
-        raise CommandError(text, buttons=show)
-    ended = [each.changed_at for each in newest if not each.is_open]
-    if ended and (again := max(ended) + WEEK) > ctx.now:
+        raise CommandError(text, buttons=buttons)
+    ended = [request.changed_at for request in recent if not request.is_open]
+    if ended and (allowed_at := max(ended) + WEEK) > ctx.now:
         raise CommandError(
-            Text("You can ask {group} again from {day}.", group=group.name, day=ShortDay(again))
+            Text("You can ask {group} again from {day}.", group=group.name, day=ShortDay(allowed_at))
         )
     if liaisons.from_strangers(tx, group.id, ctx.now - WEEK) >= MOST_WAITING:
         text = Text(
@@ -177,34 +192,39 @@ def must_be_heard(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> None:
 
 
 def may_offer(ctx: CommandContext[UnitOfWork]) -> None:
-    """Each offer is a card in every channel of the family."""
-    own, tx = ctx.group.id, ctx.tx
+    """Check that the group has not reached its limits on open offers.
+
+    Each offer posts a card in every channel of the related groups.
+    """
+    sender_id, tx = ctx.group.id, ctx.tx
     offers = [
-        each
+        request
         for is_open in (True, False)
-        for each in liaisons.list_requests(tx, own, is_open, _OFFERS_LOOKED_AT if is_open else MOST_A_DAY)
-        if each.is_offer and each.asker_id == own
+        for request in liaisons.list_requests(
+            tx, sender_id, is_open, _OFFERS_LOOKED_AT if is_open else MOST_A_DAY
+        )
+        if request.is_offer and request.asker_id == sender_id
     ]
-    if sum(each.state == RequestStatus.OFFERED for each in offers) >= MOST_WAITING:
+    if sum(request.state == RequestStatus.OFFERED for request in offers) >= MOST_WAITING:
         text = Text("{most} of your requests wait for anybody. Withdraw one first.", most=MOST_WAITING)
-        raise CommandError(text, buttons=(make_button(Text("Show requests"), "request list", own),))
+        raise CommandError(text, buttons=(make_button(Text("Show requests"), "request list", sender_id),))
     if (
         ctx.registry.has_budgets
-        and sum(each.asked_at >= get_quota_start(ctx) for each in offers) >= MOST_WAITING
+        and sum(request.asked_at >= get_quota_start(ctx) for request in offers) >= MOST_WAITING
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
 
 
 def list_allowed_buttons(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> list[Button]:
-    """What this reader can do now."""
+    """List the buttons for everything that the caller can do with the request now."""
     if ctx.membership_or_none is None:
         return []
     handlers = ctx.registry.commands
-    possible = [
-        each
-        for each in views.all_buttons(request)
-        if can_use(ctx, get_signature(handlers[each.path].command))
-        and handlers[each.path].takes(ctx, "request", request)
+    allowed = [
+        button
+        for button in views.all_buttons(request)
+        if can_use(ctx, get_signature(handlers[button.path].command))
+        and handlers[button.path].takes(ctx, "request", request)
     ]
-    mediates = possible and request.state == RequestStatus.DISPUTED
-    return [*possible, views.mediator(request)] if mediates else possible
+    offers_mediation = allowed and request.state == RequestStatus.DISPUTED
+    return [*allowed, views.mediator(request)] if offers_mediation else allowed

@@ -1,4 +1,4 @@
-"""The rules of requests, without storage: the steps, the limits, and when people are reminded."""
+"""Event kinds, limits and the reminder schedule of liaison requests."""
 
 from __future__ import annotations
 
@@ -8,21 +8,21 @@ from typing import Final
 
 WEEK: Final = timedelta(days=7)
 USUAL: Final = 4 * WEEK
-"""The time for an answer, if nobody names a day."""
+"""The time allowed for a response if no due date is given."""
 NEAR: Final = timedelta(days=4)
-"""What is due within this time, or happened in it, stands in the inbox: it reaches over a weekend."""
+"""Requests that are due or have changed within this time appear in the inbox. It spans a weekend."""
 MOST_WAITING: Final = 5
-"""Requests of one group that another has not taken up yet. As many offers, and requests of all strangers in a week."""
+"""Unclaimed requests from one group to another. It also limits open offers, and unsolicited requests a week."""
 MOST_A_DAY: Final = 20
-"""From one group to another, also if they are withdrawn."""
+"""Requests from one group to another in a day, including withdrawn ones."""
 MOST_WITHDRAWN: Final = 3
-"""After so many in a row, a group that is not close is a stranger again."""
+"""After this many withdrawals in a row, requests to an unrelated group count as unsolicited again."""
 MOST_STEPS: Final = 100
-"""After so many, a request can only be answered for good, or end."""
+"""After this many events, a request can only get a final response or be closed."""
 
 
 class Kind(StrEnum):
-    """Of a step. Each is an entry of the record, too: `request.asked`."""
+    """The kind of an event in a request's history. Each is also an audit kind, such as `request.asked`."""
 
     ASKED = "asked"
     OFFERED = "offered"
@@ -41,7 +41,7 @@ class Kind(StrEnum):
 
 
 def next_reminder(due: datetime, after: datetime) -> datetime:
-    """Some days before it is due, when it is, and every week from then on."""
+    """Return the first reminder time after `after`: four days before the due date, on it, then weekly."""
     if after < due - NEAR:
         return due - NEAR
     return due if after < due else due + ((after - due) // WEEK + 1) * WEEK

@@ -13,18 +13,24 @@ from storage import liaisons
 from storage.session import UnitOfWork
 
 ON_CARD = 50
-"""Open ones of which the pinned card knows."""
+"""Open requests that are considered for the pinned card."""
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    every = list_visible_requests(ctx, is_open=True, most=MOST_COUNTED)
-    if not every and not list_visible_requests(ctx, is_open=False, most=1):
+    """Render the first open requests for the group's page, if the group has any requests."""
+    open_requests = list_visible_requests(ctx, is_open=True, most=MOST_COUNTED)
+    if not open_requests and not list_visible_requests(ctx, is_open=False, most=1):
         return ()
-    return views.on_group_page([read(ctx, each) for each in every[: views.FIRST]], every, ctx.now)
+    return views.on_group_page(
+        [read(ctx, request) for request in open_requests[: views.FIRST]], open_requests, ctx.now
+    )
 
 
 def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the pinned card. Strangers do not get onto it, and an offer has its own card."""
+    """Yield a pinned-card line for each request that needs a response.
+
+    Unsolicited requests are left out, and an open offer has a card of its own.
+    """
     for request in liaisons.list_requests(context.tx, context.group.id, True, ON_CARD):
         if request.owes_answer and not request.is_unknown:
             text = views.on_card(reading(context.tx, request, context.now))

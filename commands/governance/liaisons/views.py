@@ -1,4 +1,7 @@
-"""What requests look like. Every group reads the same sentences, with its own ids and the names that it may know."""
+"""Rendering of liaison requests.
+
+Every group reads the same sentences, with its own short ids and the names that it may see.
+"""
 
 from __future__ import annotations
 
@@ -17,37 +20,41 @@ from commands.governance.liaisons.rules import Kind
 from storage.liaisons import LiaisonRequest, RequestEvent, RequestStatus
 
 _BRIEF: Final = 100
-"""Characters of its text among others."""
+"""Characters of a request's text that are shown in lists."""
 FIRST: Final = 5
-"""Requests on the page of the group, and steps in a chat."""
+"""The number of requests on the group's page, and of events in a chat reply."""
 _ANOTHER: Final = Text("Another group")
 
 
 @frozen
 class StepReading:
+    """An event of a request, as one viewer may see it."""
+
     step: RequestEvent
     said: LazyText | None
-    """What was written with it, or what members decided. None: nothing that this reader may know."""
+    """The event's text or the members' decision. None if there is none that this viewer may see."""
 
 
 @frozen
 class Reading:
-    """A request as one reader may know it, `at` a moment."""
+    """A request as one viewer may see it at a given time."""
 
     request: LiaisonRequest
     text: str
     names: Mapping[int, LazyText]
-    """Of the groups on it, by their ids."""
+    """The names of the parties that the viewer may see, by group id."""
     steps: tuple[StepReading, ...]
     at: datetime
     is_stuck: bool
-    """The group that has it was closed."""
+    """Whether the assigned group has been closed."""
 
     def name(self, group_id: int) -> LazyText:
+        """Return a party's name, or "Another group" if the viewer may not see it."""
         return self.names.get(group_id, _ANOTHER)
 
     @property
     def brief(self) -> str:
+        """The request's text, shortened for lists."""
         return _brief(self.text)
 
 
@@ -56,11 +63,11 @@ def _brief(text: str) -> str:
 
 
 def label(request: LiaisonRequest) -> LazyText:
-    """In a menu."""
+    """Format a request's short id and shortened text for a menu."""
     return Text("{action} {text}", action=request.short, text=_brief(request.text))
 
 
-# How it stands
+# Status
 
 _STAGES: Final[Mapping[RequestStatus, tuple[Text, Tone]]] = {
     RequestStatus.OFFERED: (Text("For anybody", context="request"), Tone.OPEN),
@@ -79,13 +86,13 @@ _STAGES: Final[Mapping[RequestStatus, tuple[Text, Tone]]] = {
 
 def _state(reading: Reading) -> StatusLine:
     request = reading.request
-    asker, due = reading.name(request.asker_id), ShortDay(request.due_at, request.zone)
+    sender, due = reading.name(request.asker_id), ShortDay(request.due_at, request.zone)
     if request.left_at:
         return StatusLine(
-            Text("It is not with this group any more."), Text("From: {group}.", group=asker), Tone.OVER
+            Text("It is not with this group any more."), Text("From: {group}.", group=sender), Tone.OVER
         )
-    stage, tone = _STAGES[RequestStatus(request.state)]
-    parts: list[LazyText] = [Text("From: {group}.", group=asker)]
+    status_label, tone = _STAGES[RequestStatus(request.state)]
+    parts: list[LazyText] = [Text("From: {group}.", group=sender)]
     if request.holder_id:
         parts.append(Text("To: {group}.", group=reading.name(request.holder_id)))
     if request.is_open and reading.is_stuck:
@@ -95,78 +102,83 @@ def _state(reading: Reading) -> StatusLine:
         tone = Tone.CARE
     elif request.is_open and request.state != RequestStatus.ANSWERED:
         parts.append(Text("Answer by {day}.", day=due))
-    text = reduce(lambda said, each: Text("{said} {sentence}", said=said, sentence=each), parts)
-    return StatusLine(Text("{word}.", word=stage), text, tone)
+    text = reduce(lambda said, sentence: Text("{said} {sentence}", said=said, sentence=sentence), parts)
+    return StatusLine(Text("{word}.", word=status_label), text, tone)
 
 
 def status(reading: Reading) -> LazyText:
-    """**Received.** From: Council. To: Drafting team. Answer by Wed 30 Jun."""
+    """Format the status, parties and due date: "Received. From: Council. To: Drafting team. Answer by…"."""
     return _state(reading).line
 
 
 def step_line(reading: Reading, told: StepReading) -> LazyText:
-    """What a group did, with its words."""
-    step = told.step
-    group, due = reading.name(step.group_id), ShortDay(step.due_at, reading.request.zone)
-    match Kind(step.kind):
+    """Format what a group did, followed by its text."""
+    event = told.step
+    group, due = reading.name(event.group_id), ShortDay(event.due_at, reading.request.zone)
+    match Kind(event.kind):
         case Kind.ASKED:
-            did = Text("{group} asked. To: {other}.", group=group, other=reading.name(step.to_id))
+            action = Text("{group} asked. To: {other}.", group=group, other=reading.name(event.to_id))
         case Kind.OFFERED:
-            did = Text("{group} asked anybody.", group=group)
+            action = Text("{group} asked anybody.", group=group)
         case Kind.TAKEN:
-            did = Text("{group} does it.", group=group)
+            action = Text("{group} does it.", group=group)
         case Kind.MOVED:
-            did = Text("{group} moved the date to {day}.", group=group, day=due)
+            action = Text("{group} moved the date to {day}.", group=group, day=due)
         case Kind.CONSULTED:
-            did = Text("{group} asked its members.", group=group)
+            action = Text("{group} asked its members.", group=group)
         case Kind.CALLED_OFF:
-            did = Text("{group} cancelled its call.", group=group)
+            action = Text("{group} cancelled its call.", group=group)
         case Kind.PASSED:
-            did = Text("{group} passed it on. To: {other}.", group=group, other=reading.name(step.to_id))
+            action = Text("{group} passed it on. To: {other}.", group=group, other=reading.name(event.to_id))
         case Kind.REPORTED:
-            did = Text("{group} is working on it.", group=group)
-        case Kind.ANSWERED if step.poll_key:
-            did = Text("{group} answered by a call.", group=group)
+            action = Text("{group} is working on it.", group=group)
+        case Kind.ANSWERED if event.poll_key:
+            action = Text("{group} answered by a call.", group=group)
         case Kind.ANSWERED:
-            did = Text("{group} answered.", group=group)
+            action = Text("{group} answered.", group=group)
         case Kind.DISPUTED:
-            did = Text("{group} did not accept the answer.", group=group)
+            action = Text("{group} did not accept the answer.", group=group)
         case Kind.ACCEPTED:
-            did = Text("{group} accepted the answer.", group=group)
+            action = Text("{group} accepted the answer.", group=group)
         case Kind.DECLINED:
-            did = Text("{group} gave it back.", group=group)
+            action = Text("{group} gave it back.", group=group)
         case Kind.WITHDRAWN:
-            did = Text("{group} withdrew it.", group=group)
+            action = Text("{group} withdrew it.", group=group)
         case _:
-            did = Text("Nobody took it in time.")
-    return with_label(did, told.said) if told.said else did
+            action = Text("Nobody took it in time.")
+    return with_label(action, told.said) if told.said else action
 
 
 # Buttons
 
 
 def button(request: LiaisonRequest, words: LazyText, path: str, **chosen: str) -> Button:
+    """Make a button that runs a command on this request."""
     return blocks.make_button(words, path, request.group_id, request=request.key, **chosen)
 
 
 def details(request: LiaisonRequest) -> Button:
+    """Make the button that shows a request."""
     return button(request, Text("Details"), "request show")
 
 
 def answer(request: LiaisonRequest) -> Button:
+    """Make the button that responds to a request."""
     return button(request, Text("Answer"), "request answer")
 
 
 def take(request: LiaisonRequest) -> Button:
+    """Make the button that claims an open offer."""
     return button(request, Text("I do it"), "request take")
 
 
 def mediator(request: LiaisonRequest) -> Button:
+    """Make the button that asks for a mediator in a dispute."""
     return button(request, Text("Ask a mediator"), "action mediate")
 
 
 def all_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
-    """The most usual first. Guards say which of them a reader gets."""
+    """Make a button for each action on a request, commonest first. The guards decide which are shown."""
     return (
         take(request),
         button(request, Text("Accept answer"), "request accept"),
@@ -180,54 +192,57 @@ def all_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
     )
 
 
-# One by one
+# Single requests
 
 
 def shown(reading: Reading, buttons: Sequence[Button], *, is_page: bool) -> tuple[Block, ...]:
-    steps = reading.steps if is_page else reading.steps[-FIRST:]
-    zone = reading.request.zone
-    story = (
-        Text("{day}: {text}", day=ShortDay(each.step.at, zone), text=step_line(reading, each))
-        for each in steps
+    """Render a request with its status and history. A chat reply has only the latest events."""
+    events = reading.steps if is_page else reading.steps[-FIRST:]
+    timezone = reading.request.zone
+    history = (
+        Text("{day}: {text}", day=ShortDay(event.step.at, timezone), text=step_line(reading, event))
+        for event in events
     )
     return (
         Heading(verbatim(reading.text)),
         _state(reading),
-        *map(Paragraph, story),
+        *map(Paragraph, history),
         *((ButtonRow(tuple(buttons)),) if buttons else ()),
     )
 
 
 def entry(reading: Reading) -> ListItem:
+    """Render a request as an item of a list."""
     request = reading.request
-    ended = None if request.is_open else request.changed_at
+    ended_at = None if request.is_open else request.changed_at
     return ListItem(
         request.short,
         verbatim(end_sentence(reading.brief)),
         status(reading),
         request.since,
-        ended,
+        ended_at,
         kind=Text("Request"),
     )
 
 
 def confirmation(word: LazyText, reading: Reading, *buttons: Button, typed: str = "") -> tuple[Block, ...]:
-    """What was saved, and how it stands now."""
-    repeated = (Paragraph(Text("Saved: “{reason}”", reason=typed)),) if typed else ()
+    """Render the confirmation of a change: the saved text and the new status."""
+    quoted = (Paragraph(Text("Saved: “{reason}”", reason=typed)),) if typed else ()
     return (
         StatusLine(word, verbatim(end_sentence(reading.brief))),
-        *repeated,
+        *quoted,
         *((ButtonRow(buttons),) if buttons else ()),
         Footnote(status(reading), reading.request.short),
     )
 
 
 def asks(reading: Reading) -> LazyText:
+    """Format the sender's name and the full text of the request."""
     return with_label(Text("{group} asks:", group=reading.name(reading.request.asker_id)), reading.text)
 
 
 def to_answer(reading: Reading) -> LazyText:
-    """In the inbox of the group that has it. It repeats the last step, unless that says the same."""
+    """Format the inbox text that asks for a response, with the latest event if it adds anything."""
     request, last = reading.request, reading.steps[-1]
     due = DueDate(request.due_at, request.zone)
     when = (
@@ -240,30 +255,35 @@ def to_answer(reading: Reading) -> LazyText:
 
 
 def news(reading: Reading, told: StepReading) -> LazyText:
+    """Format a notification of an event, below an excerpt of the request."""
     return join_lines(Text("{text}", text=Bold(reading.brief)), step_line(reading, told))
 
 
 def is_late(reading: Reading) -> LazyText:
+    """Format the notice that a request sent by the group is overdue."""
     return join_lines(Text("{text}", text=Bold(reading.brief)), status(reading))
 
 
 def on_card(reading: Reading) -> LazyText:
-    """On the pinned card, where the title says what is late."""
+    """Format a request for the pinned card, whose heading tells whether it is overdue."""
     request = reading.request
     text, due = end_sentence(reading.brief), DueDate(request.due_at, request.zone)
     if request.holder_id == request.group_id:
         return Text("{text} For {group}, {due}", text=text, group=reading.name(request.asker_id), due=due)
-    who = reading.name(request.holder_id) if request.holder_id else Text("Anybody")
-    return Text("{text} {group}, {due}", text=text, group=who, due=due)
+    assignee = reading.name(request.holder_id) if request.holder_id else Text("Anybody")
+    return Text("{text} {group}, {due}", text=text, group=assignee, due=due)
 
 
 def offer_card(reading: Reading) -> tuple[Block, ...]:
+    """Render an offer with its claim button, or with the event that closed it."""
     request = reading.request
     if request.state == RequestStatus.OFFERED and not request.left_at:
         due = Text("Answer by {due}.", due=DueDate(request.due_at, request.zone))
         return Paragraph(asks(reading)), ButtonRow((take(request),)), Footnote(due, request.short)
-    ends = (Kind.TAKEN, Kind.WITHDRAWN, Kind.LAPSED)
-    last = next((each for each in reversed(reading.steps) if each.step.kind in ends), reading.steps[-1])
+    closing_kinds = (Kind.TAKEN, Kind.WITHDRAWN, Kind.LAPSED)
+    last = next(
+        (event for event in reversed(reading.steps) if event.step.kind in closing_kinds), reading.steps[-1]
+    )
     return Paragraph(asks(reading)), Footnote(step_line(reading, StepReading(last.step, None)), request.short)
 
 
@@ -271,12 +291,12 @@ def offer_card(reading: Reading) -> tuple[Block, ...]:
 
 
 def _summary(requests: Sequence[LiaisonRequest], at: datetime) -> Paragraph:
-    """**38 open.** Received: 7. Members are asked: 12."""
+    """Render the totals by status: "38 open. Received: 7. Members are asked: 12."."""
     counts = Counter(request.state for request in requests)
-    stages = [(Text("Late", context="request"), sum(request.is_late(at) for request in requests))]
-    stages += [(word, counts[stage]) for stage, (word, _) in _STAGES.items()]
+    totals = [(Text("Late", context="request"), sum(request.is_late(at) for request in requests))]
+    totals += [(word, counts[stage]) for stage, (word, _) in _STAGES.items()]
     text: LazyText = Text("{text}", text=Bold(Plural("{n} open.", "{n} open.", n=len(requests))))
-    for word, number in stages:
+    for word, number in totals:
         text = Text("{text} {stage}: {k}.", text=text, stage=word, k=number) if number else text
     return Paragraph(text)
 
@@ -290,7 +310,7 @@ def listed(
     closed: bool,
     is_page: bool,
 ) -> Iterable[Block]:
-    """`every`: all open ones, also those on other pages."""
+    """Render one page of requests. The totals cover `open_requests`, which includes other pages."""
     yield Heading(Text("Requests that are over") if closed else Text("Requests"))
     if not readings:
         yield Paragraph(
@@ -300,7 +320,7 @@ def listed(
         yield _summary(every, at)
     yield from map(entry, readings)
     if readings and not is_page:
-        options = ((label(each.request), each.request.key) for each in readings)
+        options = ((label(view.request), view.request.key) for view in readings)
         yield blocks.make_select(
             Text("Open a request"), "request show", readings[0].request.group_id, "request", options
         )
@@ -310,6 +330,7 @@ def listed(
 def on_group_page(
     readings: Sequence[Reading], every: Sequence[LiaisonRequest], at: datetime
 ) -> Iterable[Block]:
+    """Render the totals and the first requests for the group's page."""
     yield Heading(Text("Requests"))
     yield _summary(every, at)
     yield from map(entry, readings)

@@ -1,4 +1,4 @@
-"""Meetings: an agenda that gathers itself before, and minutes that are there afterwards."""
+"""Meetings: scheduling, the agenda, attendance, the speaker queue and minutes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The commands about meetings, as people type them."""
+"""Command declarations for meetings."""
 
 from dataclasses import field, replace
 from enum import StrEnum
@@ -47,17 +47,19 @@ NAME = 80
 TOPIC = 200
 NOTES = 16_000
 END: Final = "end"
-"""In place of a topic: the meeting is over."""
+"""The word that, in place of an agenda item, adjourns the meeting."""
 
 
 class Answer(StrEnum):
+    """What a participant says about attending a meeting."""
+
     CAN = "can"
     CANNOT = "cannot"
     HERE = "here"
 
 
 class Part(StrEnum):
-    """What can be read of a meeting that is over."""
+    """The form in which the minutes are shown: formatted, or as text for copying."""
 
     MINUTES = "minutes"
     TEXT = "text"
@@ -114,7 +116,7 @@ class ScheduleMeeting(Command):
 
 
 class OfMeeting(Command):
-    """What is done with one meeting."""
+    """Base class of the commands about one meeting."""
 
     permission = Permission.OBSERVER
 
@@ -123,7 +125,7 @@ class OfMeeting(Command):
 
 class Show(OfMeeting):
     path = "meeting show"
-    aliases = ("start meeting", "begin meeting")  # It begins by itself.
+    aliases = ("start meeting", "begin meeting")  # Meetings begin automatically.
     description = Text("Show the agenda of a meeting, or its minutes")
     permission = Permission.ANYONE
     read_only = True
@@ -172,7 +174,7 @@ class Edit(OfMeeting):
 
 
 class Move(Edit):
-    """Here "2 hours" says how much later, and not how long."""
+    """An edit in which "2 hours" means how much later the meeting starts, not how long it lasts."""
 
     path = "meeting move"
     aliases = (
@@ -309,7 +311,7 @@ class Rsvp(OfMeeting):
 
 
 class WhileRunning(Command):
-    """What is done with the meeting that runs. Only where two do, people have to say which."""
+    """Base class of the commands about the meeting in progress. It has to be named only if there are several."""
 
     permission = Permission.FACILITATOR
 

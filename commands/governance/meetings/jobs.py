@@ -15,10 +15,13 @@ from storage.session import UnitOfWork
 
 
 def advance_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Announce, begin or end a meeting, or approve its minutes. After downtime, the missed steps run in order."""
+    """Announce, begin or adjourn a meeting, or approve its minutes, whichever is due.
+
+    After downtime, the missed steps run in order.
+    """
     tx = ctx.tx
     people.lock_group(tx, meeting.group_id)
-    tx.refresh(meeting)  # It may have changed while this timer waited for the lock.
+    tx.refresh(meeting)  # The meeting may have changed while this job waited for the lock.
     group, due = people.get_group(tx, meeting.group_id), next_step(meeting)
     if due is None or due > ctx.now or group.stage is GroupStatus.CLOSED:
         return

@@ -22,36 +22,40 @@ SUGGESTED = 25
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
-    """A meeting of this group. A timer finds those of all groups."""
+    """Return the meeting that a short id or key refers to. A job can get the meetings of any group.
+
+    Raises:
+        CommandError: The caller's group has no such meeting.
+    """
     if is_key:
-        found = meetings.find_anywhere(ctx.tx, typed)
+        meeting = meetings.find_anywhere(ctx.tx, typed)
     else:
-        found = meetings.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "m"))
-    if found is None or (ctx.group_or_none is not None and found.group_id != ctx.group.id):
+        meeting = meetings.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "m"))
+    if meeting is None or (ctx.group_or_none is not None and meeting.group_id != ctx.group.id):
         raise not_found(
             Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
         )
-    return found
+    return meeting
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    """What comes first, then what is over."""
+    """Suggest the meetings that match the text, upcoming ones before past ones."""
     if ctx.group_or_none is None:
         return ()
-    ahead = meetings.list_upcoming(ctx.tx, ctx.group.id, SUGGESTED)
-    known = (*ahead, *meetings.list_past(ctx.tx, ctx.group.id, SUGGESTED))
-    found = filter_matches(known, typed, suits, lambda each: f"{each.short} {each.about}")
-    return [Suggestion(each.short, cards.in_menu(each)) for each in found[:SUGGESTED]]
+    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, SUGGESTED)
+    candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, SUGGESTED))
+    matches = filter_matches(candidates, typed, suits, lambda meeting: f"{meeting.short} {meeting.about}")
+    return [Suggestion(meeting.short, cards.in_menu(meeting)) for meeting in matches[:SUGGESTED]]
 
 
 def turn_of(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
-    """The turn of who facilitates then."""
+    """Return the assigned facilitator's turn in which the meeting starts, or None."""
     later = turns.ending_after(tx, meeting.group_id, meeting.starts_at)
-    now = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")
-    return next((turn for turn in now if turn.holders), None)
+    current = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")
+    return next((turn for turn in current if turn.holders), None)
 
 
 def facilitators(tx: UnitOfWork, meeting: Meeting) -> list[str]:
-    """Whose turn it is then."""
+    """List the names of those whose turn it is to facilitate the meeting."""
     turn = turn_of(tx, meeting)
-    return [holder.name for holder in turn.holders] if turn else []
+    return [assignee.name for assignee in turn.holders] if turn else []

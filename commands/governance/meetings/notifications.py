@@ -1,4 +1,4 @@
-"""Minutes for members without a chat: they come by e-mail, like a result."""
+"""Channel cards, scheduled events, reminders, inbox items and emailed minutes."""
 
 from __future__ import annotations
 
@@ -41,92 +41,109 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 MOST: Final = 7
-"""Meetings of one week."""
+"""Recent meetings that are considered for email updates: one for each day of a week."""
 WHICH_HOUR: Final = "meeting hour"
-"""The message that asks for it. Its subject is the group and the poll."""
+"""The message that asks for a meeting's time of day. Its subject is `<group id>/<poll key>`."""
 NEAR: Final = timedelta(days=4)
-"""From then on it waits for people: there may be a weekend before."""
+"""How long before its start a meeting appears in the inbox. It spans a weekend."""
 LAST_CALL: Final = timedelta(days=2)
-"""From then on the inbox asks whether a meeting without topics takes place."""
+"""How long before its start the chair is asked whether a meeting with an empty agenda goes ahead."""
 
 
 def minutes(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
-    """Decisions and actions stand in the e-mail. Who was there stands on the page."""
+    """Yield an email update with the minutes of each meeting that has ended since the last update.
+
+    The email has the decisions and action items. Attendance is only on the linked page.
+    """
     tx, group = context.tx, context.group
     for meeting in reversed(meetings.list_past(tx, group.id, MOST)):
         if meeting.ended_at is None or meeting.ended_at <= context.since:
             continue
-        whole = read_minutes(context.registry, tx, meeting)
-        if not whole.is_empty:
+        meeting_minutes = read_minutes(context.registry, tx, meeting)
+        if not meeting_minutes.is_empty:
             yield EmailUpdate(
                 key=f"minutes {meeting.key}",
                 at=meeting.ended_at,
-                title=Text("Minutes: {meeting}", meeting=whole.title()),
-                subject=Text("Minutes: {meeting}", meeting=whole.title()),
+                title=Text("Minutes: {meeting}", meeting=meeting_minutes.title()),
+                subject=Text("Minutes: {meeting}", meeting=meeting_minutes.title()),
                 gist=Text("Minutes"),
-                blocks=(Paragraph(whole.in_short()), *map(Paragraph, whole.results())),
+                blocks=(Paragraph(meeting_minutes.in_short()), *map(Paragraph, meeting_minutes.results())),
                 button=minutes_text.read(meeting),
                 group=group.id,
                 short=meeting.short,
-                brief=whole.in_short(),
+                brief=meeting_minutes.in_short(),
                 section=SummarySection.MINUTES,
                 asks=True,
             )
 
 
 def set_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Within the last minutes none is set: the card has its link, and does not come down again after each edit."""
+    """Replace a meeting's reminder jobs: one for the day before, and one just before the start.
+
+    None is scheduled in the last minutes. The card has the link by then, and is not reposted after each edit.
+    """
     outbox.cancel_jobs(ctx.tx, REMIND_JOB, meeting.key)
     if meeting.state == MeetingStatus.PLANNED and ctx.now < meeting.starts_at - SOON:
-        for before in (REMINDER_WINDOW, SOON):
-            outbox.schedule_job(ctx.tx, REMIND_JOB, meeting.key, max(ctx.now, meeting.starts_at - before))
+        for lead_time in (REMINDER_WINDOW, SOON):
+            outbox.schedule_job(ctx.tx, REMIND_JOB, meeting.key, max(ctx.now, meeting.starts_at - lead_time))
 
 
 def tell_change(ctx: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None) -> int:
-    """It moves to `starts_at`, or is cancelled. Who has answered hears of it. So does everybody, if they were reminded
-    already. Returns how many they are."""
+    """Announce that a meeting moves to `starts_at`, or is cancelled if that is None.
+
+    Everyone who has responded is notified, and so are all members if they have already been reminded.
+
+    Returns:
+        The number of people who are notified.
+    """
     tx, group_id = ctx.tx, meeting.group_id
     meetings.forget_answers(tx, meeting.id, "" if starts_at else Answer.CANNOT.value)
     if meeting.starts_at - ctx.now <= REMINDER_WINDOW:
         meetings.expect_all(tx, group_id, meeting.id)
     tell_channel(ctx, meeting, starts_at)
-    told = meetings.who_has_to_hear(tx, group_id, meeting.id)
-    delivery_log.wake_all(tx, told, ctx.now)
-    return len(told)
+    person_ids = meetings.who_has_to_hear(tx, group_id, meeting.id)
+    delivery_log.wake_all(tx, person_ids, ctx.now)
+    return len(person_ids)
 
 
 def tell_channel(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None
 ) -> None:
-    """The card of a meeting that is near, or will be from now on, comes down. Further ahead it is only edited."""
+    """Repost the card if the meeting's current or new start is near. Otherwise editing it is enough."""
     if meeting.is_posted and min(meeting.starts_at, starts_at or meeting.starts_at) - ctx.now <= NEAR:
-        for home in groups.list_channel_addresses(ctx.tx, meeting.group_id):
-            outbox.repost_card(ctx.tx, meetings.CARD, meeting.key, home, ctx.now)
+        for channel in groups.list_channel_addresses(ctx.tx, meeting.group_id):
+            outbox.repost_card(ctx.tx, meetings.CARD, meeting.key, channel, ctx.now)
 
 
 def list_reminder_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Who has answered is done with it. Only messages remind who can come, and have the link."""
+    """Yield an inbox item for each of the caller's upcoming meetings to which they have not responded.
+
+    Members who are attending are still sent a reminder with the link, but see nothing in their inbox.
+    """
     if ctx.person.id is None:
         return
-    done = [Answer.CANNOT] if ctx.is_planning else [Answer.CAN, Answer.CANNOT]
+    settled_responses = [Answer.CANNOT] if ctx.is_planning else [Answer.CAN, Answer.CANNOT]
     until = ctx.now + (REMINDER_WINDOW if ctx.is_planning else NEAR)
-    for own in meetings.coming_for(ctx.tx, ctx.person.id, ctx.now, until):
-        meeting = own.meeting
-        is_asked = _is_asked_to_keep(ctx, meeting)
-        if own.answer not in done or is_asked:
-            name = people.get_group(ctx.tx, meeting.group_id).name
-            elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, meeting.group_id)
-            has_changed = own.answer == "" or meeting.state == MeetingStatus.CANCELLED
+    for own_meeting in meetings.coming_for(ctx.tx, ctx.person.id, ctx.now, until):
+        meeting = own_meeting.meeting
+        needs_confirmation = _is_asked_to_keep(ctx, meeting)
+        if own_meeting.answer not in settled_responses or needs_confirmation:
+            group_name = people.get_group(ctx.tx, meeting.group_id).name
+            other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, meeting.group_id)
+            has_changed = own_meeting.answer == "" or meeting.state == MeetingStatus.CANCELLED
             reason = agenda_items.why_changed(ctx.tx, meeting) if has_changed else ""
-            need = cards.need(own, name, elsewhere, entry_of(meeting, name), reason)
-            yield cards.without_topics(meeting, need) if is_asked else need
+            item = cards.need(own_meeting, group_name, other_group, entry_of(meeting, group_name), reason)
+            yield cards.without_topics(meeting, item) if needs_confirmation else item
 
 
 def _is_asked_to_keep(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
-    """Whether it is near, has no topics, and the caller leads it: it is their turn, or else they planned it. The daily
-    message tells that on the day before."""
-    tx, left = ctx.tx, meeting.starts_at - ctx.now
-    is_near = left <= LAST_CALL or ctx.is_planning
+    """Return whether the caller has to confirm a meeting that is near and has an empty agenda.
+
+    The question goes to the assigned facilitators or, failing that, to whoever scheduled the meeting. The
+    daily message asks it on the day before.
+    """
+    tx, remaining = ctx.tx, meeting.starts_at - ctx.now
+    is_near = remaining <= LAST_CALL or ctx.is_planning
     if (
         not is_near
         or meeting.state != MeetingStatus.PLANNED
@@ -134,33 +151,35 @@ def _is_asked_to_keep(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool
         or meeting.starts_at - meeting.planned_at < DAY
     ):
         return False
-    seat, turn = memberships.find_latest(tx, meeting.group_id, ctx.person.id or 0), turn_of(tx, meeting)
-    leaders = [each.participant for each in turn.holders] if turn else [meeting.opened_by]
-    if seat is None or seat.number not in leaders:
+    member, turn = memberships.find_latest(tx, meeting.group_id, ctx.person.id or 0), turn_of(tx, meeting)
+    chairs = [assignee.participant for assignee in turn.holders] if turn else [meeting.opened_by]
+    if member is None or member.number not in chairs:
         return False
     return is_empty(ctx.registry, tx, people.get_group(tx, meeting.group_id), meeting, ctx.now)
 
 
 def list_chair_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """The meetings that the person leads now."""
+    """Yield an inbox item for each meeting in progress that the caller chairs."""
     tx, person_id = ctx.tx, ctx.person.id
     for meeting in meetings.running_of(tx, person_id) if person_id is not None else ():
-        seat = memberships.find_latest(tx, meeting.group_id, person_id or 0)
-        if seat is None or seat.until is not None:
+        member = memberships.find_latest(tx, meeting.group_id, person_id or 0)
+        if member is None or member.until is not None:
             continue
         turn = turn_of(tx, meeting)
-        is_asked = (
-            turn.holder(seat.number) is not None if turn else seat.acts_as.rank >= Role.FACILITATOR.rank
+        is_assigned = (
+            turn.holder(member.number) is not None if turn else member.acts_as.rank >= Role.FACILITATOR.rank
         )
-        if is_asked or stands_in(tx, meeting, seat.number, ctx.now):
-            elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, meeting.group_id)
-            need = in_session.need_to_lead(meeting)
-            yield replace(need, text=with_group_name(elsewhere, need.text))
+        if is_assigned or stands_in(tx, meeting, member.number, ctx.now):
+            other_group = groups.get_other_group_name(tx, ctx.group_or_none, meeting.group_id)
+            item = in_session.need_to_lead(meeting)
+            yield replace(item, text=with_group_name(other_group, item.text))
 
 
 def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """What the channel sees of it, from a week before until it is over. It makes a sound when people have to act:
-    they come now, or say again whether they can."""
+    """Render a meeting's channel card for its current status, or None if it should have none.
+
+    The card is posted a week ahead. It makes a sound only when people have to join or to respond again.
+    """
     tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
     if meeting is None:
         return None
@@ -180,45 +199,52 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
             group.reader,
             push=push,
         )
-    points = agenda.list_agenda_items(context.registry, tx, group, meeting, context.now)
-    shown, is_soon = make_agenda_view(tx, group, meeting, points), meeting.starts_at - context.now <= SOON
-    if shown.has_moved:
+    entries = agenda.list_agenda_items(context.registry, tx, group, meeting, context.now)
+    agenda_view, is_soon = (
+        make_agenda_view(tx, group, meeting, entries),
+        meeting.starts_at - context.now <= SOON,
+    )
+    if agenda_view.has_moved:
         push = cards.changed(meeting, group.name, is_cancelled=False)
-    blocks = shown.card([each.name for each in points], is_soon=is_soon)
+    blocks = agenda_view.card([entry.name for entry in entries], is_soon=is_soon)
     return MessageContent(
         (*blocks, *render_participation_policy(group)),
         group.reader,
         push=push,
-        is_silent=not (is_soon or shown.has_moved),
+        is_silent=not (is_soon or agenda_view.has_moved),
     )
 
 
 def post_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """One on each server where the group meets."""
-    homes = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, meeting.group_id))
+    """Queue a scheduled event on each of the group's servers that supports them."""
+    channels = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, meeting.group_id))
     servers = {
-        home.space: home.events for home in homes if ctx.tx.capabilities.get(home).has_scheduled_events
+        channel.space: channel.events
+        for channel in channels
+        if ctx.tx.capabilities.get(channel).has_scheduled_events
     }
     for events in servers.values():
         outbox.enqueue_card(ctx.tx, meetings.EVENT, meeting.key, str(events), ctx.now)
 
 
 def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """None, and so deleted, once it is over or cancelled."""
+    """Render a meeting's scheduled event, or None to delete it once the meeting is over or cancelled."""
     tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
     if meeting is None or meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
         return None
     group = people.get_group(tx, meeting.group_id)
-    topics = [each.words for each in list_agenda_items(context.registry, tx, group, meeting, context.now)]
-    return MessageContent(cards.event(meeting, topics), group.reader, dates=(entry_of(meeting, group.name),))
+    items = [entry.words for entry in list_agenda_items(context.registry, tx, group, meeting, context.now)]
+    return MessageContent(cards.event(meeting, items), group.reader, dates=(entry_of(meeting, group.name),))
 
 
 def ask_for_hour(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Members chose a day. A meeting begins at an hour, so a facilitator plans it."""
+    """Render the message that asks a facilitator for the time of day, after members have chosen a day."""
     tx, (group_id, _, poll_key) = context.tx, context.subject.partition("/")
-    found, search = opening.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
-    if found is None:
+    result, scheduling_poll = opening.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
+    if result is None:
         return None
-    about = search.about if search else title_of(found.question)
-    asked = cards.which_hour(int(group_id), found.at, about, search.link if search else "")
-    return MessageContent(asked, people.get_group(tx, int(group_id)).reader)
+    title = scheduling_poll.about if scheduling_poll else title_of(result.question)
+    blocks = cards.which_hour(
+        int(group_id), result.at, title, scheduling_poll.link if scheduling_poll else ""
+    )
+    return MessageContent(blocks, people.get_group(tx, int(group_id)).reader)

@@ -22,7 +22,7 @@ from storage.rotation.turns import Assignee, AssigneeStatus
 from storage.session import UnitOfWork
 
 LATE: Final = timedelta(minutes=5)
-"""If the facilitator has not come by then, the backup can lead the meeting."""
+"""The time after which the backup can chair a meeting if the facilitator has not arrived."""
 LEADING: Final = (Next.path, TakeUpItem.path, Decide.path)
 NOT_YOURS: Final = Text("Only who planned this meeting or a facilitator can change it.")
 _NOT_AHEAD: Final = {
@@ -33,14 +33,15 @@ _NOT_AHEAD: Final = {
 
 
 def changes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
-    seat = ctx.membership_or_none
-    return seat is not None and (
-        seat.number == meeting.opened_by or seat.acts_as.rank >= Role.FACILITATOR.rank
+    """Return whether the caller scheduled the meeting, or is at least a facilitator."""
+    membership = ctx.membership_or_none
+    return membership is not None and (
+        membership.number == meeting.opened_by or membership.acts_as.rank >= Role.FACILITATOR.rank
     )
 
 
 def may_change(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Who planned it, and facilitators, until it begins."""
+    """Check that the caller manages the meeting, and that it has neither begun nor been cancelled."""
     if not changes(ctx, meeting):
         raise permission_denied(NOT_YOURS)
     if meeting.state in _NOT_AHEAD:
@@ -48,34 +49,41 @@ def may_change(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
 
 
 def may_edit(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """While it runs, it can still get another link, title or length."""
+    """Check that the caller may edit the meeting.
+
+    The link, title and duration can still be changed while it is in progress.
+    """
     if meeting.state != MeetingStatus.RUNNING or not changes(ctx, meeting):
         may_change(ctx, meeting)
 
 
 def may_add(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    """Check that the meeting is planned or in progress, so that agenda items can be added."""
     if meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
         raise CommandError(Text("This meeting is over. Add it to the next one."))
 
 
 def may_remove(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    """Check that the meeting is still planned, so that agenda items can be edited or removed."""
     if meeting.state == MeetingStatus.RUNNING:
         raise CommandError(Text("This meeting has begun. A facilitator can skip the topic."))
     may_add(ctx, meeting)
 
 
 def may_come(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    """Check that attendance can still be recorded for the meeting."""
     must_be_open(meeting)
 
 
 def may_note(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    """Check that the meeting has begun and that its minutes are not yet approved."""
     if meeting.state == MeetingStatus.PLANNED:
         raise CommandError(Text("This meeting has not begun. You can add a topic."))
     must_be_open(meeting)
 
 
 def must_be_open(meeting: Meeting) -> None:
-    """Raises CommandError where nothing can be added any more."""
+    """Check that the meeting is not cancelled and that its minutes are not yet approved."""
     if meeting.state == MeetingStatus.CANCELLED:
         raise CommandError(Text("This meeting was cancelled."))
     if meeting.approved_at is not None:
@@ -83,6 +91,7 @@ def must_be_open(meeting: Meeting) -> None:
 
 
 def must_run(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    """Check that the meeting is in progress."""
     if meeting.state == MeetingStatus.PLANNED:
         raise CommandError(Text("This meeting has not begun."))
     if meeting.state != MeetingStatus.RUNNING:
@@ -90,56 +99,59 @@ def must_run(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
 
 
 def make_meeting_over_error(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> CommandError:
-    """Such as for the second of two facilitators who end it."""
+    """Make the error for a meeting that is cancelled or over, naming anyone else who adjourned it."""
     if meeting.state == MeetingStatus.CANCELLED:
         return CommandError(Text("This meeting was cancelled."))
     entry = audit.latest_of_kind(ctx.tx, meeting.group_id, meeting.short, OVER)
-    seat = (
+    membership = (
         memberships.find_latest_by_number(ctx.tx, meeting.group_id, entry.by) if entry and entry.by else None
     )
     text = Text("This meeting is over.")
-    if seat is not None and seat.person_id != ctx.person.id:
-        text = Text("This meeting is over. {name} ended it.", name=name_or_erased(seat.name))
+    if membership is not None and membership.person_id != ctx.person.id:
+        text = Text("This meeting is over. {name} ended it.", name=name_or_erased(membership.name))
     return CommandError(text, buttons=(minutes_text.read(meeting),))
 
 
 def is_chair(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
-    """Facilitators; and the backup, while the one who has the turn is away."""
-    seat = ctx.membership_or_none
-    return seat is not None and (
-        seat.acts_as.rank >= Role.FACILITATOR.rank or stands_in(ctx.tx, meeting, seat.number, ctx.now)
+    """Return whether the caller may chair the meeting, as a facilitator or as the acting backup."""
+    membership = ctx.membership_or_none
+    return membership is not None and (
+        membership.acts_as.rank >= Role.FACILITATOR.rank
+        or stands_in(ctx.tx, meeting, membership.number, ctx.now)
     )
 
 
 def stands_in(tx: UnitOfWork, meeting: Meeting, number: int, at: datetime) -> bool:
-    """Whether this participant is the backup, and who has the turn said that they are away, or has not come."""
+    """Return whether a participant is the backup, and everyone assigned to facilitate is away or late."""
     turn = turn_of(tx, meeting)
     return (
         turn is not None
         and turn.deputy == number
-        and all(_is_away(tx, meeting, each, at) for each in turn.holders)
+        and all(_is_away(tx, meeting, assignee, at) for assignee in turn.holders)
     )
 
 
 def _is_away(tx: UnitOfWork, meeting: Meeting, holder: Assignee, at: datetime) -> bool:
-    seat = memberships.find_by_number(tx, meeting.group_id, holder.participant)
+    membership = memberships.find_by_number(tx, meeting.group_id, holder.participant)
     if (
         holder.state == AssigneeStatus.AWAY
-        or seat is None
-        or seat.id in memberships.away_now(tx, meeting.group_id, at)
+        or membership is None
+        or membership.id in memberships.away_now(tx, meeting.group_id, at)
     ):
         return True
-    here = {each.participant for each in meetings.list_attendance(tx, meeting.id) if each.here_at}
+    present = {
+        attendee.participant for attendee in meetings.list_attendance(tx, meeting.id) if attendee.here_at
+    }
     began_at = meeting.began_at or at
-    return holder.participant not in here and at - began_at >= LATE
+    return holder.participant not in present and at - began_at >= LATE
 
 
 def lets_backup_lead(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """While the facilitator is away."""
+    """Return whether the caller may use a chair's command because they are a meeting's acting backup."""
     if path not in LEADING or ctx.membership_or_none is None:
         return False
-    run = (
+    recent = (
         *meetings.running(ctx.tx, ctx.group.id),
         *meetings.list_past(ctx.tx, ctx.group.id, 1),
-    )  # For **Undo**.
-    return any(stands_in(ctx.tx, each, ctx.membership.number, ctx.now) for each in run)
+    )  # The last meeting counts too, so that adjourning it can be undone.
+    return any(stands_in(ctx.tx, meeting, ctx.membership.number, ctx.now) for meeting in recent)

@@ -1,27 +1,35 @@
-"""Objections: argued reasons against a proposal that somebody has to answer, and comments that never block."""
+"""Objections, which block a proposal and must receive a response, and comments, which never block."""
 
 from __future__ import annotations
-
 from bot.framework import hooks
 from bot.framework.events import MembersRemoved
-from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
-from bot.framework.summaries import PrivilegedAct, SummarySection
-from bot.i18n import Plural, Text
-from commands.governance.objections import commands, lookup, notifications, permissions, summaries
-from commands.governance.objections.handlers import (
-    amendments,
-    anonymous,
-    comments,
-    lifecycle,
-    list_comments,
-    response_table,
-    show,
-)
+from bot.framework.feature import Feature
+from bot.framework.feature import Handler
+from bot.framework.feature import Lookup
+from bot.framework.feature import MessageType
+from bot.framework.feature import PublicAuditText
+from bot.framework.summaries import PrivilegedAct
+from bot.framework.summaries import SummarySection
+from bot.i18n import Plural
+from bot.i18n import Text
+from commands.governance.objections import commands
+from commands.governance.objections import lookup
+from commands.governance.objections import permissions
+from commands.governance.objections.handlers import amendments
+from commands.governance.objections.handlers import anonymous
+from commands.governance.objections.handlers import comments
+from commands.governance.objections.handlers import lifecycle
+from commands.governance.objections.handlers import list_comments
+from commands.governance.objections.handlers import response_table
 from commands.governance.objections.views import cards
 from commands.polls.api.opening import ConsequenceDue
-from commands.polls.api.voting import CommentMailed, VoteChanged
+from commands.polls.api.voting import CommentMailed
+from commands.polls.api.voting import VoteChanged
 from storage.objections import objections
 from storage.session import UnitOfWork
+from commands.governance.objections import notifications
+from commands.governance.objections import summaries
+from commands.governance.objections.handlers import show
 
 feature = Feature[UnitOfWork](
     name="objection",
@@ -98,7 +106,7 @@ feature = Feature[UnitOfWork](
             lookup.suggest,
             letter="O",
             within={"poll": show.within},
-            began=lambda objection: objection.asked_at,
+            began=lambda objection: objection.poll_opened_at,
         ),
     ),
     messages=(MessageType(notifications.ON_LIST, notifications.answer_on_list, on_lists=True),),

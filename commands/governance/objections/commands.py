@@ -1,8 +1,8 @@
-"""The commands about objections, as people type them, and the words that objections have.
+"""Command declarations and enumerations for objections and comments.
 
-An objection is an argued reason against a proposal, and somebody has to answer it. Only the person who raised it says
-that it is resolved, or a neutral facilitator overrules it. A comment never blocks, and may come from outside. Nothing
-is deleted.
+An objection is a reasoned argument against a proposal, and must receive a response. Only its author can
+resolve it, and only a neutral facilitator can overrule it. A comment never blocks, and may come from a
+non-member. Neither is ever deleted.
 """
 
 from datetime import datetime
@@ -18,16 +18,18 @@ from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
 TEXT, RESOLVE, ORGANISATION = 2000, 1000, 100
-"""Characters at most; a reason given with a vote is as long as the text of an objection."""
+"""Limits in characters. The reason given with a vote has the same limit as an objection."""
 
 
 class ObjectionKind(StrEnum):
+    """The distinction between a blocking objection and a non-blocking comment."""
+
     OBJECTION = "objection"
     COMMENT = "comment"
 
 
 class Shown(StrEnum):
-    """As whom the group sees the person who objects."""
+    """The way in which an objection's author is identified to the group."""
 
     NAME = "name"
     REGION = "region"
@@ -35,7 +37,7 @@ class Shown(StrEnum):
 
 
 class Opinion(StrEnum):
-    """What somebody who comments thinks of the text."""
+    """A commenter's overall opinion of the text."""
 
     GOOD = comments.GOOD
     CHANGES = comments.CHANGES
@@ -43,11 +45,11 @@ class Opinion(StrEnum):
 
 
 UNRESOLVED: Final = (ObjectionStatus.OPEN, ObjectionStatus.HELD, ObjectionStatus.ANSWERED)
-"""An answer alone does not resolve it."""
+"""A response alone does not resolve an objection."""
 
 
 class Resolution(StrEnum):
-    """What an answer does with the proposal."""
+    """The effect of a response on the proposal: it changes or it stays."""
 
     CHANGES = "changes"
     STAYS = "stays"
@@ -147,7 +149,7 @@ class List(Command):
 
 
 class OfObjection(Command):
-    """What is done with one objection."""
+    """Base class of the commands that act on one objection or comment."""
 
     objection: Annotated[
         Objection,
@@ -182,7 +184,7 @@ class Answer(OfObjection):
             label=Text("What happens to the proposal?"),
             choices=Resolution,
             labels=((Resolution.CHANGES, Text("It changes")), (Resolution.STAYS, Text("It stays as it is"))),
-            # The words of the IETF: addressed, but not necessarily accommodated.
+            # The IETF's terms: an issue is addressed, but not necessarily accommodated.
             aliases=(
                 (Resolution.CHANGES, "accommodated, changed, change, amended, accepted"),
                 (Resolution.STAYS, "considered, stay, unchanged, no change, rejected"),

@@ -1,4 +1,4 @@
-"""Finds objections, shows them in the details of their poll, and tells who has to answer."""
+"""Finding and suggesting objections, their amendments and their authors."""
 
 from __future__ import annotations
 
@@ -25,75 +25,95 @@ from storage.session import UnitOfWork
 
 SUGGESTED = 25
 MOST_COMMENTS = 50
-"""Among the objections to a poll."""
+"""Maximum number of comments that are listed with a poll's objections."""
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objection:
-    """An objection of this group, by its own id or by that of its poll."""
+    """Return the group's objection that a key, its short id or its poll's short id refers to.
+
+    Raises:
+        CommandError: There is no such objection, or the poll has several that could be meant.
+    """
     tx, group_id = ctx.tx, ctx.group.id
     if is_key:
-        found = objections.by_key(tx, group_id, typed)
+        objection = objections.by_key(tx, group_id, typed)
     elif typed.strip()[:1] in "pP":
-        found = _against(ctx, typed)
+        objection = _against(ctx, typed)
     else:
-        found = objections.by_number(tx, group_id, parse_id_number(typed, "o"))
-    if found is None:
+        objection = objections.by_number(tx, group_id, parse_id_number(typed, "o"))
+    if objection is None:
         raise not_found(Text("There is no such objection here."))
-    return found
+    return objection
 
 
 def _against(ctx: CommandContext[UnitOfWork], typed: str) -> Objection | None:
-    """One's own against this poll, or the only one that is open: comments come after objections. Raises CommandError
-    where it may be any of several."""
-    number, part = parse_item_id(typed, "p")
-    me, poll = guests.own_number(ctx), polls.find_by_number(ctx.tx, ctx.group.id, number, None, part)
+    """Return the poll's only unresolved objection, preferring the caller's own and then non-comments.
+
+    Raises:
+        CommandError: Several remain. The error offers them as choices.
+    """
+    number, item_number = parse_item_id(typed, "p")
+    caller, poll = (
+        guests.own_number(ctx),
+        polls.find_by_number(ctx.tx, ctx.group.id, number, None, item_number),
+    )
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
-    matches = [each for each in raised if each.state in UNRESOLVED]
-    matches = [each for each in matches if each.raised_by == me] or matches
-    matches = [each for each in matches if each.kind == ObjectionKind.OBJECTION] or matches
+    matches = [objection for objection in raised if objection.state in UNRESOLVED]
+    matches = [objection for objection in matches if objection.raised_by == caller] or matches
+    matches = [objection for objection in matches if objection.kind == ObjectionKind.OBJECTION] or matches
     if len(matches) > 1:
-        answers = ((cards.label(each), each.short) for each in matches)
-        raise invalid_argument("objection", Text("Which one do you mean?"), *answers)
+        choices = ((cards.label(objection), objection.short) for objection in matches)
+        raise invalid_argument("objection", Text("Which one do you mean?"), *choices)
     return matches[0] if matches else None
 
 
 def list_objections_and_comments(tx: UnitOfWork, poll: Poll) -> list[Objection]:
-    """All objections, and the newest comments."""
+    """List all objections to a poll, followed by its most recent comments."""
     return [*objections.list_for_poll(tx, poll.id), *comments.newest(tx, poll.id, MOST_COMMENTS)]
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    """Open ones first, then the newest."""
+    """Suggest the group's recent objections that match the input, unresolved ones first."""
     if ctx.group_or_none is None:
         return ()
     newest = objections.newest(ctx.tx, ctx.group.id, 4 * SUGGESTED)
-    newest = [each for each in newest if each.state != ObjectionStatus.HIDDEN]
-    matches = filter_matches(newest, typed, suits, lambda each: f"{each.short} {each.text}")
-    matches.sort(key=lambda each: each.state not in UNRESOLVED)
-    return [Suggestion(each.short, cards.label(each)) for each in matches[:SUGGESTED]]
+    newest = [objection for objection in newest if objection.state != ObjectionStatus.HIDDEN]
+    matches = filter_matches(newest, typed, suits, lambda objection: f"{objection.short} {objection.text}")
+    matches.sort(key=lambda objection: objection.state not in UNRESOLVED)
+    return [Suggestion(objection.short, cards.label(objection)) for objection in matches[:SUGGESTED]]
 
 
 def resolve_author(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
-    """The number of the person who raised it, under their own name. 0: it cannot be read now, or their
-    invitation went to someone else."""
+    """Return the participant number of an objection's real author, even if it is anonymous.
+
+    Returns:
+        0 if the vault cannot be read, or if the author's invitation was reassigned to someone else.
+    """
     if not objection.nameless:
         return objection.raised_by
     stored = ctx.web.secret(ctx.tx, objection.key) if ctx.web else ""
     participant, _, account = stored.partition(" ")
     if account:
-        seat = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
-        if seat is None or seat.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
+        membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
+        if membership is None or membership.person_id != people.find_person_id(
+            ctx.tx, AccountRef.parse(account)
+        ):
             return 0
     return int(participant or 0)
 
 
 def list_amendments(tx: UnitOfWork, part: Poll) -> list[Objection]:
-    """The live objections to it that have another wording, the oldest first."""
+    """List the unresolved objections that propose a new wording for an item, oldest first."""
     raised = objections.list_for_poll(tx, part.id)
-    return [each for each in raised if each.state in UNRESOLVED and is_new_wording(part, each.resolve)]
+    return [
+        objection
+        for objection in raised
+        if objection.state in UNRESOLVED and is_new_wording(part, objection.resolve)
+    ]
 
 
 def get_contested_item(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
-    part = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
-    assert part is not None, "a poll is never deleted"
-    return part
+    """Return the item that an objection is about, as the caller sees it."""
+    item = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
+    assert item is not None, "a poll is never deleted"
+    return item

@@ -1,4 +1,7 @@
-"""Who may do what with an objection, and when. Each `may_` raises CommandError, and what it refuses is not offered."""
+"""Guards for objections and comments, shared by handlers, buttons and autocomplete.
+
+Each `require_` function raises `CommandError` if the action is not allowed, in which case its button is not shown.
+"""
 
 from __future__ import annotations
 
@@ -27,17 +30,22 @@ from storage.session import UnitOfWork
 
 
 def is_own(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
-    """Whether the caller raised it, also without their name."""
+    """Return whether the caller raised an objection, by name or anonymously."""
     number = guests.own_number(ctx)
     return number is not None and number == lookup.resolve_author(ctx, objection)
 
 
 def may_raise(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
+    """Check that a poll currently accepts objections or comments, depending on `kind`."""
     (may_comment_on if kind is ObjectionKind.COMMENT else may_object)(ctx, poll)
 
 
 def may_comment_on(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Also while somebody has to declare the outcome, which waits for the answer. Letters are signed or not."""
+    """Check that a poll accepts comments.
+
+    It does so while it is open and while its outcome is pending, in which case the determination waits for
+    the response. Calls for nominations and sign-on letters never do.
+    """
     if poll.purpose == elections.CALL:
         raise CommandError(
             Text("People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at))
@@ -49,20 +57,24 @@ def may_comment_on(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def may_object(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check that voting on a poll has opened and that it has neither closed nor been cancelled."""
     if poll.state == "scheduled":
         raise CommandError(Text("Voting opens {opens}. Object then.", opens=RelativeTime(poll.opens_at)))
     if poll.state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
     if poll.state != "open" or ctx.now >= poll.closes_at:
-        closed = min(poll.ended_at or poll.closes_at, poll.closes_at)
-        raise CommandError(Text("Too late: this poll closed {closed}.", closed=RelativeTime(closed)))
+        closed_at = min(poll.ended_at or poll.closes_at, poll.closes_at)
+        raise CommandError(Text("Too late: this poll closed {closed}.", closed=RelativeTime(closed_at)))
 
 
 def must_be_live(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """Raises CommandError for what is settled, and once the poll has come to a result."""
+    """Check that an objection is unresolved and can still be acted on.
+
+    That ends when its poll is cancelled or has an outcome, unless the objection outlives the poll.
+    """
     if objection.state not in UNRESOLVED:
-        state = Bold(cards.STATES[ObjectionStatus(objection.state)])
-        raise CommandError(Text("This objection is settled: {state}.", state=state))
+        status = Bold(cards.STATES[ObjectionStatus(objection.state)])
+        raise CommandError(Text("This objection is settled: {state}.", state=status))
     if objection.poll_state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
     is_open = objection.poll_state == "open" and ctx.now < objection.closes_at
@@ -73,6 +85,10 @@ def must_be_live(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
 
 
 def require_can_support(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    """Check that an objection is unresolved, is not a public comment, and is new to the caller.
+
+    Neither its author nor a current supporter can add their support.
+    """
     must_be_live(ctx, objection)
     if objection.was_asked_for:
         raise CommandError(Text("Comments are not counted. Write your own."))
@@ -86,19 +102,21 @@ def require_can_support(ctx: CommandContext[UnitOfWork], objection: Objection) -
 
 
 def require_can_respond(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    """Check that the caller is the proposer or a facilitator, and not the unresolved objection's author."""
     must_be_live(ctx, objection)
     if is_own(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else answers it."))
     if ctx.membership.number != objection.asked_by and ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
-        asker = memberships.find_by_number(ctx.tx, ctx.group.id, objection.asked_by)
-        if asker is None:
+        proposer = memberships.find_by_number(ctx.tx, ctx.group.id, objection.asked_by)
+        if proposer is None:
             raise permission_denied(Text("Only a facilitator can answer this objection."))
         raise permission_denied(
-            Text("Only {name} or a facilitator can answer this objection.", name=asker.name)
+            Text("Only {name} or a facilitator can answer this objection.", name=proposer.name)
         )
 
 
 def may_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    """Check that an objection is unresolved and that the caller is its author."""
     must_be_live(ctx, objection)
     if not is_own(ctx, objection):
         text = Text("Only {name} can say this.", name=phrases.name_or_erased(objection.name))
@@ -110,7 +128,7 @@ def may_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
 
 
 def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """That what came by e-mail in their name is theirs."""
+    """Check that the caller may confirm a comment that arrived by email in their name."""
     may_resolve(ctx, objection)
     if not objection.unconfirmed:
         raise CommandError(Text("This needs no confirmation."))
@@ -119,13 +137,14 @@ def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -
 
 
 def require_can_maintain(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    """Check that the caller is the author of an objection that has received a response."""
     may_resolve(ctx, objection)
     if objection.state != ObjectionStatus.ANSWERED:
         raise CommandError(Text("Your objection is open already."))
 
 
 def require_can_withdraw(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """One's own, or one's support."""
+    """Check that an objection is unresolved and that the caller is its author or a supporter."""
     must_be_live(ctx, objection)
     if not is_own(ctx, objection) and not supports(ctx, objection):
         raise permission_denied(
@@ -134,7 +153,11 @@ def require_can_withdraw(ctx: CommandContext[UnitOfWork], objection: Objection) 
 
 
 def require_can_overrule(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """Only a neutral facilitator."""
+    """Check that the caller may overrule an objection.
+
+    Raises:
+        CommandError: It is settled or only a comment, or the caller is not neutral.
+    """
     must_be_live(ctx, objection)
     if objection.kind == ObjectionKind.COMMENT:
         raise CommandError(Text("A comment does not block, so nobody overrules it."))
@@ -142,12 +165,12 @@ def require_can_overrule(ctx: CommandContext[UnitOfWork], objection: Objection) 
     assert poll is not None, "a poll is never deleted"
     if objection.nameless and is_own(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else rules on it."))
-    if why := determination.why_not_neutral(ctx.tx, poll, ctx.membership.number):
-        raise permission_denied(Text("Only a neutral facilitator can overrule it. {why}", why=why))
+    if reason := determination.why_not_neutral(ctx.tx, poll, ctx.membership.number):
+        raise permission_denied(Text("Only a neutral facilitator can overrule it. {why}", why=reason))
 
 
 def require_can_hide(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """Objections stay: they are answered, or overruled."""
+    """Check that the target is a visible comment. Objections can never be hidden."""
     if objection.kind != ObjectionKind.COMMENT:
         raise CommandError(Text("This is an objection. You can answer it, but nobody hides it."))
     if objection.state == ObjectionStatus.HIDDEN:
@@ -155,7 +178,10 @@ def require_can_hide(ctx: CommandContext[UnitOfWork], objection: Objection) -> N
 
 
 def require_can_convert(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    """As an objection. Who can vote objects themselves: nobody turns their vote round."""
+    """Check that a comment can be escalated to an objection.
+
+    Voters have to object themselves, so that nobody else can reverse their vote.
+    """
     must_be_live(ctx, objection)
     if objection.kind != ObjectionKind.COMMENT:
         raise CommandError(Text("This is an objection already."))
@@ -175,15 +201,16 @@ def require_can_convert(ctx: CommandContext[UnitOfWork], objection: Objection) -
 
 
 def supports(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
-    """Whether the caller supports it now."""
-    mine = guests.own_number(ctx)
+    """Return whether the caller currently supports an objection."""
+    caller = guests.own_number(ctx)
     return any(
-        each.objection_id == objection.id and each.participant == mine and not each.gone
-        for each in objections.supporters(ctx.tx, objection.poll_id)
+        supporter.objection_id == objection.id and supporter.participant == caller and not supporter.gone
+        for supporter in objections.supporters(ctx.tx, objection.poll_id)
     )
 
 
 def _must_be_free(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+    """Check that an item can be edited and that no vote on its amendments is running."""
     opening.may_amend(ctx, part)
     if ranking := consequences.running_about(ctx.tx, part.group_id, consequences.WORDING, part.key):
         show = make_button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
@@ -192,18 +219,23 @@ def _must_be_free(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
 
 
 def may_use(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    """Check that an objection proposes a new wording for an item and that the caller may apply it."""
     if not objection.poll_part or objection.kind != ObjectionKind.OBJECTION or not objection.resolve:
         raise CommandError(
             Text("This is no wording for a part. You can answer it, and edit the text yourself.")
         )
     require_can_respond(ctx, objection)
-    part = get_contested_item(ctx, objection)
-    _must_be_free(ctx, part)
-    if not is_new_wording(part, objection.resolve):
+    item = get_contested_item(ctx, objection)
+    _must_be_free(ctx, item)
+    if not is_new_wording(item, objection.resolve):
         raise CommandError(Text("This wording changes nothing."))
 
 
 def may_choose(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+    """Check that an item has amendments and that a ranked vote on them can be opened.
+
+    The vote is refused if it would publish a text from before the group became public.
+    """
     if part.part_of is None:
         raise CommandError(Text("Name one part of a text, such as P-1.2."))
     _must_be_free(ctx, part)
@@ -216,14 +248,16 @@ def may_choose(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
 
 
 def has_wording(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
+    """Return whether an objection is unresolved and proposes a wording for an item."""
     return bool(objection.poll_part and objection.resolve) and objection.state in UNRESOLVED
 
 
 def waits_for_answer(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
-    """Whether this person can answer it together with others."""
+    """Return whether the caller can include a public comment in a response to several comments."""
     return comment.was_asked_for and passes_guard(require_can_respond, ctx, comment)
 
 
 def must_ask_everybody(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check that a poll is a call for public comments."""
     if poll.method != "comments":
         raise CommandError(Text("Only a call for comments has a table of answers."))

@@ -1,4 +1,4 @@
-"""New."""
+"""Pure rules for comparing the wording of amendments."""
 
 from __future__ import annotations
 
@@ -6,12 +6,17 @@ from storage.polls.polls import Poll
 
 
 def collapse_whitespace(text: str) -> str:
+    """Replace each run of whitespace with one space, and strip both ends."""
     return " ".join(text.split())
 
 
 def is_new_wording(part: Poll, wording: str) -> bool:
-    """People also write a dash where they have nothing to propose."""
-    now = part.text or part.question
-    return any(sign.isalnum() for sign in wording) and collapse_whitespace(wording) != collapse_whitespace(
-        now
+    """Return whether a proposed wording differs from an item's text in more than whitespace.
+
+    A wording without letters or digits does not count, because people enter a dash when they have nothing
+    to propose.
+    """
+    current = part.text or part.question
+    return any(char.isalnum() for char in wording) and collapse_whitespace(wording) != collapse_whitespace(
+        current
     )

@@ -1,4 +1,4 @@
-"""New."""
+"""Objections in digests, agendas, minutes and reports."""
 
 from __future__ import annotations
 
@@ -16,47 +16,49 @@ from storage.session import UnitOfWork
 
 
 def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """To coordinators: one line for each poll whose objections nobody has answered."""
+    """Yield, for coordinators only, a digest line for each poll with unanswered objections."""
     if not context.coordinates:
         return
     unanswered = objections.unanswered(context.tx, context.group.id)
-    for _, against in groupby(unanswered, key=lambda each: each.poll_id):
-        first, *others = against
-        names = [author(each) for each in (first, *others)]
+    for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
+        first, *others = poll_objections
+        names = [author(objection) for objection in (first, *others)]
         yield SummaryItem(first.closes_at, cards.unanswered(first.question, names), urgent=True)
 
 
 def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For a meeting: the proposals whose objections nobody has answered. A check-in is none."""
+    """Yield agenda suggestions for polls with unanswered objections or comments, except check-ins."""
     unanswered = (
-        each for each in objections.unanswered(context.tx, context.group.id) if not each.is_check_in
+        objection
+        for objection in objections.unanswered(context.tx, context.group.id)
+        if not objection.is_check_in
     )
-    for _, against in groupby(unanswered, key=lambda each: each.poll_id):
-        first, *others = against
+    for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
+        first, *others = poll_objections
         text = cards.how_many_wait(1 + len(others))
         card = ("poll card", first.poll_key)
         yield SummaryItem(first.closes_at, text, title=first.question, card=card, about=first.poll)
-    for each in comments.of_group(context.tx, context.group.id):
-        text, card = public_comments.how_many_wait(each.waiting), ("poll card", each.poll_key)
-        yield SummaryItem(each.closes_at, text, title=each.question, card=card, about=f"P-{each.number}")
+    for poll in comments.of_group(context.tx, context.group.id):
+        text, card = public_comments.how_many_wait(poll.waiting), ("poll card", poll.poll_key)
+        yield SummaryItem(poll.closes_at, text, title=poll.question, card=card, about=f"P-{poll.number}")
 
 
 def in_minutes(
     say: Callable[[Objection], LazyText],
 ) -> Callable[[UnitOfWork, int, str, str], MinutesLine | None]:
-    """Tells the minutes of a meeting of an objection, below the topic that has its poll."""
+    """Return a hook that records an objection in the minutes, under the agenda item of its poll."""
 
-    def tell(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
-        objection = objections.by_number(tx, group_id, parse_id_number(short, "o"))
+    def make_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
+        objection = objections.by_number(tx, group_id, parse_id_number(short_id, "o"))
         return (
             MinutesLine(say(objection), objection.poll) if objection and not objection.is_check_in else None
         )
 
-    return tell
+    return make_line
 
 
 def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
-    """Who objected or commented."""
+    """Yield the period's objections and comments, counted by stakeholder group."""
     yield StakeholderShare(
         Text("Commented"), dict(objections.counts(context.tx, context.group.id, context.since, context.until))
     )

@@ -1,4 +1,4 @@
-"""Reports: what a group did in any period, for its members, the public, and a body that waits for an account."""
+"""Reports on a group's activity in any period, for its members, the public and a supervising body."""
 
 from __future__ import annotations
 

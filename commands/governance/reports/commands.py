@@ -1,4 +1,4 @@
-"""The commands about reports, as people type them."""
+"""Command declarations for reports."""
 
 from enum import StrEnum
 from typing import Annotated, Final
@@ -7,7 +7,7 @@ from bot.framework.commands import A_YEAR, Command, FormSpec, Menu, MenuItem, Mo
 from bot.framework.params import BoolParam, ChoiceParam, LongTextParam, TextParam
 from bot.i18n import Text
 
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+# Job kinds are stored in the database, so changing one needs a migration.
 REPORT_DUE_JOB: Final = "report due"
 
 
@@ -20,7 +20,7 @@ _ANSWER = LongTextParam(
     description=Text("your answer to a question of the receiver"), label=Text("Your answer"), max_length=1500
 )
 ANSWERS = ("first", "second", "third", "fourth", "fifth")
-"""The parameters for answers. A window on Discord has five fields."""
+"""Names of the answer parameters. A Discord form has at most five fields."""
 
 
 class Show(Command):
@@ -56,6 +56,8 @@ class Balance(Command):
 
 
 class Every(StrEnum):
+    """The interval at which a report is due."""
+
     NEVER = "never"
     QUARTER = "quarter"
     YEAR = "year"

@@ -1,4 +1,4 @@
-"""Scheduled work for reports."""
+"""Scheduled jobs for reports."""
 
 from __future__ import annotations
 
@@ -18,10 +18,12 @@ def request_report(ctx: CommandContext[UnitOfWork], settings: Digest) -> None:
     group = people.get_group(tx, settings.group_id)
     if settings.due_at is None or group.stage is GroupStatus.CLOSED:
         return
-    running = get_current_period(settings.rule, ctx.now, group.zone)
-    until = running.begins(group.zone) if settings.due_at <= ctx.now else settings.told_at
-    settings.told_at, settings.due_at = until, running.ends(group.zone)
-    is_owed = settings.told_from < until
-    for seat in memberships.list_facilitators(tx, group.id) if is_owed else ():
-        delivery_log.wake(tx, seat.person_id, ctx.now)
-    schedule_report_job(tx, settings.key, running.ends(group.zone), ctx.now + AGAIN if is_owed else None)
+    current_period = get_current_period(settings.rule, ctx.now, group.zone)
+    until = current_period.begins(group.zone) if settings.due_at <= ctx.now else settings.told_at
+    settings.told_at, settings.due_at = until, current_period.ends(group.zone)
+    is_overdue = settings.told_from < until
+    for membership in memberships.list_facilitators(tx, group.id) if is_overdue else ():
+        delivery_log.wake(tx, membership.person_id, ctx.now)
+    schedule_report_job(
+        tx, settings.key, current_period.ends(group.zone), ctx.now + AGAIN if is_overdue else None
+    )

@@ -1,4 +1,4 @@
-"""New."""
+"""Inbox items for due reports, and the messages that deliver submitted ones."""
 
 from __future__ import annotations
 
@@ -32,67 +32,72 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 POSTED, RECEIVED = "report", "report received"
-"""Kinds of messages: to the group, and to the receiver. The subject is the group's id and the number of the entry."""
+"""Message kinds for the group's and the recipient's copy. The subject is "group id/audit entry number"."""
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For the inbox of facilitators."""
-    for settings in schedules.owed_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
-        group = people.get_group(ctx.tx, settings.group_id)
-        period, receiver = (
-            find_overdue_period(settings, group.zone),
-            get_recipient_name(ctx.tx, settings.sent_to),
+    """Yield an inbox item for each group in which the caller is a facilitator and a report is due."""
+    for schedule in schedules.owed_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+        group = people.get_group(ctx.tx, schedule.group_id)
+        period, recipient = (
+            find_overdue_period(schedule, group.zone),
+            get_recipient_name(ctx.tx, schedule.sent_to),
         )
         assert period is not None, "it was looked for"
         when = period.words(group.zone)
         text: LazyText = with_label(Text("A report is due:"), when)
-        if receiver:
-            text = with_label(Text("{receiver} waits for a report:", receiver=receiver), when)
-        write = make_button(Text("Write report"), Write.path, group.id, period=str(period))
+        if recipient:
+            text = with_label(Text("{receiver} waits for a report:", receiver=recipient), when)
+        submit = make_button(Text("Write report"), Write.path, group.id, period=str(period))
         numbers = views.read(group, period, Text("See the numbers"))
         yield InboxItem(
             with_group_name(groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id), text),
-            (write, numbers),
-            due=get_current_period(settings.rule, settings.told_from, group.zone).ends(group.zone),
+            (submit, numbers),
+            due=get_current_period(schedule.rule, schedule.told_from, group.zone).ends(group.zone),
             names=True,
-            key=settings.key,
+            key=schedule.key,
             page=numbers,
         )
 
 
 def enqueue_report(ctx: CommandContext[UnitOfWork], kind: str, to: Group, seq: int) -> None:
-    """To the channels of a group, and to its members without a chat."""
-    boxes = (
-        notifications.find_settings(ctx.tx, each)
-        for each in people.by_mail(ctx.tx, to.id)
-        if each != ctx.person.id
+    """Queue a report for a group's channels and for its members who take part by email."""
+    email_settings = (
+        notifications.find_settings(ctx.tx, person_id)
+        for person_id in people.by_mail(ctx.tx, to.id)
+        if person_id != ctx.person.id
     )
     for address in (
         *groups.list_channel_addresses(ctx.tx, to.id),
-        *(box.address for box in boxes if box and box.takes(ctx.now)),
+        *(settings.address for settings in email_settings if settings and settings.takes(ctx.now)),
     ):
         outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}", address, ctx.now)
 
 
 def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageContent:
-    """All copies have the same numbers: those that somebody outside the group may know."""
+    """Render a submitted report. Every copy has the same figures, namely those that outsiders may see."""
     tx, (group_id, seq) = context.tx, map(int, context.subject.split("/"))
     group = people.get_group(tx, group_id)
     report: Written = written(tx, group_id, reports.sent(tx, group_id, ALWAYS, 1, seq + 1)[0])
-    counted = statistics.context_of(context.registry, tx, group, report.period, report.at, is_outside=True)
-    title, small = views.title(group, report.period), [views.sent_by(report, group.zone)]
+    statistics_context = statistics.context_of(
+        context.registry, tx, group, report.period, report.at, is_outside=True
+    )
+    title, footnotes = views.title(group, report.period), [views.sent_by(report, group.zone)]
     if report.period.ends(group.zone) > report.at:
-        small.append(views.not_over(report.at, group.zone))
+        footnotes.append(views.not_over(report.at, group.zone))
     blocks: list[Block] = [
         Heading(title),
-        Paragraph(join_lines(*statistics.summary(counted))),
+        Paragraph(join_lines(*statistics.summary(statistics_context))),
         *views.answers(report),
     ]
-    # What a public group did in private stays private, and so does a label that only such actions have.
+    # Activity from before a group became public stays private, including labels used only by action items
+    # from then.
     labels = [
-        each for each in statistics.by_label(counted) if each[-1].opened_at >= (group.public_from or ALWAYS)
+        action_items
+        for action_items in statistics.by_label(statistics_context)
+        if action_items[-1].opened_at >= (group.public_from or ALWAYS)
     ]
-    blocks += views.labels(labels, counted.until)
+    blocks += views.labels(labels, statistics_context.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:
         blocks.append(ButtonRow((views.read(group, report.period, Text("Read report")),)))
@@ -101,15 +106,15 @@ def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageCon
         and group.public_from is not None
         and group.public_from < min(report.at, report.period.ends(group.zone))
     ):
-        small.append(
+        footnotes.append(
             Text("Read it here: {link}", link=f"{web.url}/{group.address}/report?period={report.period}")
         )
-    there = None if is_own else groups.find_by_channel(tx, str(address.home))
+    recipient_group = None if is_own else groups.find_by_channel(tx, str(address.home))
     person = people.person_of_address(tx, context.address) if address.is_private else None
-    box = notifications.find_settings(tx, person) if person is not None else None
+    settings = notifications.find_settings(tx, person) if person is not None else None
     return MessageContent(
-        (*blocks, Footnote(join_lines(*small))),
-        box.reader if box else (there or group).reader,
+        (*blocks, Footnote(join_lines(*footnotes))),
+        settings.reader if settings else (recipient_group or group).reader,
         push=Text("Report: {title}", title=title),
         groups=(group.id,) if is_own else (),
         is_silent=True,
@@ -117,8 +122,10 @@ def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageCon
 
 
 def to_group(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render a submitted report for the reporting group, with a button that opens it in full."""
     return _message(context, is_own=True)
 
 
 def to_receiver(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render a submitted report for its recipient, with a link if the report is public."""
     return _message(context, is_own=False)

@@ -1,6 +1,6 @@
-"""The time that a report is about: whole days, as people type them and as they read them.
+"""Reporting periods, which are ranges of whole days, with their parsing and formatting.
 
-Dates elsewhere look ahead. Here "july" is the last July that has begun.
+Unlike other dates, periods are resolved into the past: "july" is the most recent July that has begun.
 """
 
 from __future__ import annotations
@@ -20,7 +20,6 @@ from bot.i18n.input_words import compile_localized, keyword_set, known, vocabula
 
 _DAY: Final = timedelta(days=1)
 _LENGTHS: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
-"""In months."""
 _YEAR: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
 _NAMED: Final = (
     rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH})(?: #?(?P<after>\d\d?))?"
@@ -30,11 +29,11 @@ _TO: Final = (
     r"\.\.|[–—到至]| - |\s(?:{to}|{until}|{through}|{and}|à|au|a|al|ate|até|по)\s"
     r"|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
 )
-"""Between the first and the last day. A bare hyphen is one only where it joins two of a kind: `july-september`."""
+"""A bare hyphen is a separator only between two values of the same kind, as in `july-september`."""
 
 
 _NEAR: Final = keyword_set("this year, last year, this quarter, last quarter, this month, last month")
-"""Elsewhere, dates never look back. So each language has these among its words."""
+"""Other dates never look back, so each language's vocabulary lists these phrases specifically."""
 _ALSO: Final = (
     (r"\b(?:past|previous)\b", "last"),
     (r"^(q\d|\d\d?)[-/](\d{4})$", r"\2-\1"),
@@ -43,36 +42,42 @@ _ALSO: Final = (
     (r"^([1-4])(?:-?й)? квартал", r"q\1"),
     (r"(?<=\d{4}) год[ау]?$", ""),
 )
-"""Other ways to write the same."""
+"""Patterns for alternative spellings, each with its standard replacement."""
 
 
 @frozen
 class ReportingPeriod:
+    """A range of calendar days that includes both its first and its last day."""
+
     first: date
     last: date
 
     @classmethod
     def of_months(cls, day: date, months: int, back: int = 0) -> ReportingPeriod:
-        """The month, quarter or year in which a day lies, or one so far `back` from it."""
+        """Return the calendar period of `months` months that contains a day, or an earlier one.
+
+        Use 1 for a month, 3 for a quarter and 12 for a year. A negative `periods_ago` gives a later period.
+        """
         start = ((day.year * 12 + day.month - 1) // months - back) * months
         return cls(_first_of(start), _first_of(start + months) - _DAY)
 
     def begins(self, zone: str) -> datetime:
+        """Return the first instant of the period in a time zone, as UTC."""
         return local_to_utc(datetime.combine(self.first, time()), zone)
 
     def ends(self, zone: str) -> datetime:
-        """The first moment after it."""
+        """Return the first instant after the period in a time zone, as UTC."""
         return local_to_utc(datetime.combine(self.last + _DAY, time()), zone)
 
     def __str__(self) -> str:
-        """For buttons, addresses and the record: 2027, 2027-q3, 2027-07, or 2027-07-01..2027-08-15."""
+        """Return the form used in payloads, URLs and the audit log, such as 2027-q3 or 2027-07-01..2027-08-15."""
         first = self.first
-        short = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
-        whole = (name for months, name in short.items() if self == ReportingPeriod.of_months(first, months))
-        return next(whole, f"{first}..{self.last}")
+        names = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
+        matches = (name for months, name in names.items() if self == ReportingPeriod.of_months(first, months))
+        return next(matches, f"{first}..{self.last}")
 
     def words(self, zone: str) -> LazyText:
-        """ "2027", "July to September 2027"."""
+        """Format the period for display, such as "2027" or "July to September 2027"."""
         first, last = self.first, self.last
         if self == ReportingPeriod.of_months(first, 12):
             return Text("{year}", year=str(first.year))
@@ -83,8 +88,8 @@ class ReportingPeriod:
                 last=ShortDay(self.ends(zone) - datetime.resolution, zone),
             )
         begin, end = (
-            Text("{month} {year}", month=MONTH_NAMES[each.month - 1], year=str(each.year))
-            for each in (first, last)
+            Text("{month} {year}", month=MONTH_NAMES[day.month - 1], year=str(day.year))
+            for day in (first, last)
         )
         if begin == end:
             return end
@@ -96,27 +101,34 @@ class ReportingPeriod:
 
 
 def _first_of(month: int) -> date:
+    """Return the first day of a month that is counted from January of year 0."""
     return date(month // 12, month % 12 + 1, 1)
 
 
 def read_period(typed: str, today: date) -> ReportingPeriod:
-    """`2027`, `q3`, `last quarter`, `july to september`, `1 july 2026 to 15 august 2027`. Raises ParseError."""
+    """Parse a period such as `2027`, `q3`, `last quarter` or `1 july 2026 to 15 august 2027`.
+
+    Raises:
+        ParseError: The input is not understood, or the period ends before it begins.
+    """
     plain = compile_localized(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", typed.strip())
-    ends = [end.strip() for end in compile_localized(_TO).split(plain)]
+    bounds = [bound.strip() for bound in compile_localized(_TO).split(plain)]
     try:
-        if len(ends) != 2:
-            whole = _read_one(plain, today, today)
+        if len(bounds) != 2:
+            period = _read_one(plain, today, today)
             return (
-                ReportingPeriod(whole.first, today)
-                if compile_localized(r"{since}\s").match(typed) and whole.first <= today
-                else whole
+                ReportingPeriod(period.first, today)
+                if compile_localized(r"{since}\s").match(typed) and period.first <= today
+                else period
             )
-        if re.search(r"\d{4}", ends[1]):  # `july to september 2026`
-            last = _read_one(ends[1], today, today)
-            first = _read_one(ends[0], today, last.last)
+        if re.search(r"\d{4}", bounds[1]):  # `july to september 2026`
+            last = _read_one(bounds[1], today, today)
+            first = _read_one(bounds[0], today, last.last)
         else:
-            first = _read_one(ends[0], today, today)
-            last = _read_one(ends[1], today, _first_of(first.first.year * 12 + first.first.month + 11) - _DAY)
+            first = _read_one(bounds[0], today, today)
+            last = _read_one(
+                bounds[1], today, _first_of(first.first.year * 12 + first.first.month + 11) - _DAY
+            )
     except ValueError:
         example = Text(
             "I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=typed
@@ -128,12 +140,19 @@ def read_period(typed: str, today: date) -> ReportingPeriod:
 
 
 def _read_one(typed: str, today: date, latest: date) -> ReportingPeriod:
-    """Without a year, the last one that has begun by the day `latest`. Raises ValueError."""
-    typed = re.sub(r"\d", lambda digit: str(int(digit[0])), typed.casefold())  # Arabic digits, too.
-    meant = (english for language in known() for english in vocabulary(language).english.get(typed, ()))
-    typed = next((each for each in meant if each in _NEAR), typed)
-    for written, usual in _ALSO:
-        typed = re.sub(written, usual, typed)
+    """Parse a period that is not a range. Without a year, take the last one that began by `latest`.
+
+    Raises:
+        ValueError: The input is not understood.
+    """
+    # This also converts Arabic-Indic digits.
+    typed = re.sub(r"\d", lambda digit: str(int(digit[0])), typed.casefold())
+    translations = (
+        english for language in known() for english in vocabulary(language).english.get(typed, ())
+    )
+    typed = next((candidate for candidate in translations if candidate in _NEAR), typed)
+    for pattern, replacement in _ALSO:
+        typed = re.sub(pattern, replacement, typed)
     if of_year := re.fullmatch(r"(.+?) (?:of )?(this|last) year", typed):
         with suppress(ValueError):
             return _read_one(f"{of_year[1]} {today.year - (of_year[2] == 'last')}", today, latest)
@@ -146,13 +165,15 @@ def _read_one(typed: str, today: date, latest: date) -> ReportingPeriod:
     for language in known():
         if phrase := terms(fold(typed), language):
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
-            if near := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
-                back, length = ("next", "this", "last").index(near[1]) - 1, _LENGTHS[near[3]]
-                first = ReportingPeriod.of_months(today, length, back * max(int(near[2] or 1), 1))
-                last = ReportingPeriod.of_months(today, length, back)
+            if relative := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
+                periods_ago, length = ("next", "this", "last").index(relative[1]) - 1, _LENGTHS[relative[3]]
+                first = ReportingPeriod.of_months(today, length, periods_ago * max(int(relative[2] or 1), 1))
+                last = ReportingPeriod.of_months(today, length, periods_ago)
                 return ReportingPeriod(min(first.first, last.first), max(first.last, last.last))
-            if near := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
-                return ReportingPeriod(today - int(near[1]) * (7 if near[2] == "week" else 1) * _DAY, today)
+            if relative := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
+                return ReportingPeriod(
+                    today - int(relative[1]) * (7 if relative[2] == "week" else 1) * _DAY, today
+                )
             monday = today - today.weekday() * _DAY
             if days := {
                 "today": (today, today),
@@ -163,10 +184,12 @@ def _read_one(typed: str, today: date, latest: date) -> ReportingPeriod:
                 return ReportingPeriod(*days)
             if named := re.fullmatch(rf"(?:{_NAMED})(?: {_YEAR})?", phrase):
                 month = MONTHS.index(named["month"]) + 1 if named["month"] else None
-                given = named["quarter"], named["half"], month, named["day"] or named["after"]
-                period = _in_year(int(named["year"] or latest.year), *given)
+                components = named["quarter"], named["half"], month, named["day"] or named["after"]
+                period = _in_year(int(named["year"] or latest.year), *components)
                 return (
-                    period if named["year"] or period.first <= latest else _in_year(latest.year - 1, *given)
+                    period
+                    if named["year"] or period.first <= latest
+                    else _in_year(latest.year - 1, *components)
                 )
     raise ValueError(typed)
 

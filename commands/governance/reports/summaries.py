@@ -1,4 +1,4 @@
-"""New."""
+"""Links to reports on the pinned card and in the weekly digest."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from storage.groups import groups
 from storage.session import UnitOfWork
 
 FRESH: Final = timedelta(days=31)
-"""So long the pinned card leads to a report."""
+"""How long the pinned card links to a report."""
 
 
 def to_read(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """The newest report for a month: one that somebody wrote, or in January that of the last year."""
+    """Yield pinned-card links to a report submitted in the last month and, in January, to last year's."""
     tx, group = context.tx, context.group
     year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
     ended = year.ends(group.zone)
@@ -44,15 +44,18 @@ def _was_there(context: SummaryContext[UnitOfWork], at: datetime) -> bool:
 
 
 def last_year(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the first *This week* of a year, where there is no pinned card. A private group has no page that everybody
-    can open: there each reader gets a link of their own."""
+    """Yield a link to last year's report for the first weekly digest of a year.
+
+    This serves members who see no pinned card. A private group has no public page, so each reader gets a
+    personal link.
+    """
     group, web = context.group, context.registry.web
     year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
-    ended, read = year.ends(group.zone), Text("Read {year}", year=str(year))
+    ended, label = year.ends(group.zone), Text("Read {year}", year=str(year))
     if web is None or context.since >= ended or not _was_there(context, ended):
         return
     if group.public_from is not None and group.public_from < ended:
-        link = Link(read, f"{web.url}/{group.address}/{year}")
+        link = Link(label, f"{web.url}/{group.address}/{year}")
         yield SummaryItem(ended, Text("{link}", link=link), label=Text("Report"))
     else:
-        yield SummaryItem(ended, read, label=Text("Report"), short=str(year))
+        yield SummaryItem(ended, label, label=Text("Report"), short=str(year))

@@ -1,4 +1,4 @@
-"""What other features may know of a poll that is over: its outcome, and what a person goes by who declares one."""
+"""What other features may know about an ended poll: its outcome, and the evidence for determining it."""
 
 from __future__ import annotations
 

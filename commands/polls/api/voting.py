@@ -1,4 +1,4 @@
-"""How other features take part in a poll: by objecting, by commenting, and by e-mail."""
+"""Taking part in polls on behalf of other features: objections, comments and votes by email."""
 
 from __future__ import annotations
 
@@ -49,21 +49,44 @@ __all__ = [
 ]
 
 
-# Answers by e-mail
+# Votes by email
 
 
 def answers_by_mail(poll: Poll) -> tuple[str, ...]:
-    """The choices that can be given by e-mail. Empty where it has to be the page: e-mails are not secret."""
+    """List the choices that can be cast by replying to an email.
+
+    Args:
+        poll: The poll.
+
+    Returns:
+        The choices in stored form. Empty if the ballot needs the web page, as a secret one does.
+    """
     return () if poll.visibility == Visibility.SECRET else written_choices(get_rules(poll), poll.options)
 
 
 def read_mail(poll: Poll, text: str) -> tuple[str, str] | None:
-    """The choice that somebody wrote in the first line, and their reason. None: it is not certain."""
+    """Parse a vote from the text of an email.
+
+    Args:
+        poll: The poll that the email replies to.
+        text: What the sender wrote. The choice must be in the first line.
+
+    Returns:
+        The choice in stored form and the reason, or None unless the text is unmistakably a vote.
+    """
     return read_written(get_rules(poll), poll.options, text)
 
 
 def answer_words(poll: Poll, choice: str) -> LazyText:
-    """The answer as somebody writes it: "yes", "2 (Nairobi)"."""
+    """Format a choice as a voter would write it in an email.
+
+    Args:
+        poll: The poll.
+        choice: The choice in stored form, such as "yes" or "#2".
+
+    Returns:
+        The label, with the number of an option: "yes", "2 (Nairobi)".
+    """
     if choice.startswith("#"):
         return Text(
             "{number} ({option})", number=choice[1:], option=labels.format_choice(poll.options, choice)
@@ -75,43 +98,70 @@ def answer_words(poll: Poll, choice: str) -> LazyText:
 
 
 def can_object(poll: Poll) -> bool:
-    """Whether people vote by objecting: then an objection is also the vote."""
+    """Return whether a poll's method offers "object" as a choice, so that an objection is also a vote.
+
+    Args:
+        poll: The poll.
+    """
     return OBJECT in VotingMethod(poll.method).traits.answers
 
 
 def has_objected(poll: Poll) -> bool:
-    """Whether the caller has voted so themselves, on the question as it is now."""
+    """Return whether the caller personally voted "object" on the current text.
+
+    Args:
+        poll: The poll, loaded with the caller's roll entry.
+    """
     return poll.voted and poll.place is not None and poll.place.choice == OBJECT and not poll.place.entered_by
 
 
 def counts_as_no(poll: Poll) -> bool:
-    """Whether an objection of somebody who has not voted counts as a vote against it."""
-    answers = VotingMethod(poll.method).traits.answers
-    return NO in answers and not poll.voted and poll.visibility != Visibility.SECRET
+    """Return whether the caller's objection would count as a vote against.
+
+    It does if the poll offers "no", is not secret, and the caller has not voted.
+
+    Args:
+        poll: The poll, loaded with the caller's roll entry.
+    """
+    choices = VotingMethod(poll.method).traits.answers
+    return NO in choices and not poll.voted and poll.visibility != Visibility.SECRET
 
 
 def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
-    """The caller, who can vote, votes by objecting. Nobody is told of it as a change of their vote."""
+    """Store the caller's vote as "object", without emitting `VoteChanged`.
+
+    Args:
+        ctx: The objector's context.
+        poll: An open poll, loaded with the caller's roll entry. The caller must be on the roll.
+        reason: The reason for the objection.
+    """
     assert poll.place is not None, "only eligible voters can object"
     store_vote(ctx, poll, poll.place, OBJECT, reason, languages(ctx))
 
 
 def stop_objecting(ctx: CommandContext[UnitOfWork], poll_key: str) -> tuple[Button, ...]:
-    """The caller does not object any more: if their vote did, it is taken back. Returns the buttons with which they can
-    vote now."""
+    """Remove the caller's vote if it is "object", because they no longer object.
+
+    Args:
+        ctx: The objector's context.
+        poll_key: The key of the poll or item.
+
+    Returns:
+        Buttons for voting again. Empty if the poll is not open, or the caller cannot vote or has cast another vote.
+    """
     poll = polls.find_in_any_group(ctx.tx, poll_key, ctx.person.id)
     assert poll is not None, "a poll is never deleted"
-    place = poll.place
-    if place is None or poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
+    voter = poll.place
+    if voter is None or poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         return ()
-    if place.choice == OBJECT:
-        remove_vote(ctx, poll, place, "ballot.withdrawn")
+    if voter.choice == OBJECT:
+        remove_vote(ctx, poll, voter, "ballot.withdrawn")
     elif poll.voted:
         return ()
-    either = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.answers)
-    answers = list_choices(load_rules(poll.rules)) if either else ()
+    opposing_choices = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.answers)
+    choices = list_choices(load_rules(poll.rules)) if opposing_choices else ()
     return tuple(
-        labels.vote_button(poll, labels.format_button_label(poll.options, each), choice=each)
-        for each in answers
-        if each != OBJECT
+        labels.vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)
+        for choice in choices
+        if choice != OBJECT
     )

@@ -1,4 +1,4 @@
-"""Letters: answers to our e-mails. One that is certainly a vote is counted; all others lead to a page with buttons."""
+"""Replies to the bot's emails. An unmistakable vote is counted, and any other reply leads to a web page."""
 
 from __future__ import annotations
 

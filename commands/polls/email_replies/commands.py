@@ -1,4 +1,4 @@
-"""The commands behind an answer by e-mail."""
+"""Declarations of the commands that handle replies by email."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from bot.i18n import Text
 from storage.polls.polls import Poll
 
 TEXT = 2000
-"""Characters that are read; an objection has as many."""
+"""The characters of a reply that are read, which is also the limit for an objection."""
 
 
 class Way(StrEnum):
-    """As what a text is posted."""
+    """What the text of a reply is submitted as."""
 
     VOTE = "vote"
     COMMENT = "comment"
@@ -38,7 +38,7 @@ class ShowText(Command):
 
 
 class OfLetter(Command):
-    """Only the mailbox can tell of an e-mail."""
+    """Base class of the commands that only the email adapter can run, about an email that the bot sent."""
 
     permission = Permission.PLACE
     scope = Scope.NONE

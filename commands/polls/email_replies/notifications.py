@@ -1,4 +1,4 @@
-"""TODO."""
+"""The emails that the bot sends in response to replies."""
 
 from __future__ import annotations
 
@@ -29,23 +29,33 @@ def queue_response(
     stop: str = "",
     replies_to: str = "",
 ) -> None:
-    """`stop`: the command that ends our e-mails to them, if it is not the usual one."""
-    path, given = decode_payload(stop) if stop else NO_MESSAGES
-    way_out = ButtonRow((Button(Text("Stop"), path, tuple(given.items())),))
-    packed = serialize_reply(Reply((*reply.blocks, way_out)))
+    """Store a response to an email and queue it, with a button to unsubscribe.
+
+    Args:
+        ctx: The context of the inbound email.
+        key: Identifies the response, so that it is sent once.
+        account: The recipient.
+        reply: The content, which begins with a heading that becomes the subject.
+        unsubscribe_payload: The command that stops the recipient's emails, or "" for the default.
+        replies_to: The Message-ID of the email to respond to, if any.
+    """
+    path, arguments = decode_payload(stop) if stop else NO_MESSAGES
+    unsubscribe = ButtonRow((Button(Text("Stop"), path, tuple(arguments.items())),))
+    serialized = serialize_reply(Reply((*reply.blocks, unsubscribe)))
     sent_emails.promise_answer(
-        ctx.tx, LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=packed, at=ctx.now)
+        ctx.tx,
+        LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=serialized, at=ctx.now),
     )
 
 
 def promised_answer(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The heading of a reply is the subject of the e-mail."""
-    answer = sent_emails.answer(context.tx, context.subject)
+    """Render a stored response as an email, with its heading as the subject."""
+    response = sent_emails.answer(context.tx, context.subject)
     person_id = people.person_of_address(context.tx, context.address)
-    box = notifications.find_settings(context.tx, person_id) if person_id is not None else None
-    if answer is None or box is None:
+    settings = notifications.find_settings(context.tx, person_id) if person_id is not None else None
+    if response is None or settings is None:
         return None
-    subject, *said = deserialize_reply(answer.reply).blocks
+    subject, *blocks = deserialize_reply(response.reply).blocks
     assert isinstance(subject, Heading), "every response begins with its subject"
-    theirs = MessageRef(ChannelRef.parse(context.address), answer.replies_to)
-    return MessageContent(tuple(said), box.reader, push=subject.text, answers=theirs)
+    original = MessageRef(ChannelRef.parse(context.address), response.replies_to)
+    return MessageContent(tuple(blocks), settings.reader, push=subject.text, answers=original)

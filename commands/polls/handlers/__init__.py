@@ -1,0 +1,1 @@
+"""Command handlers and event listeners for polls, grouped into opening, voting and closing."""

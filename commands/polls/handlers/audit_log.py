@@ -1,4 +1,4 @@
-"""TODO."""
+"""Recording changes to a poll in the audit log."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _FOLLOWED = frozenset(
         "spoke",
     )
 )
-"""Entries that tell of another time, or of other people who can vote: parts follow their whole."""
+"""Audit kinds that change the deadline or the roll, after which items are synchronised with their parent."""
 
 
 def log_poll_event(
@@ -49,14 +49,27 @@ def log_poll_event(
     reason: str = "",
     change: ChangeKind | None = None,
 ) -> int:
-    """Writes an entry of the record, and updates the card. `by` is None for a timer. With `change` the card tells
-    everybody of it. `members`: facts for them alone. Returns the number of the entry."""
+    """Append an audit entry about a poll, refresh its card, and keep its items up to date.
+
+    Args:
+        ctx: The context of the command or job.
+        poll: The poll or item that changed.
+        kind: The kind of audit entry.
+        actor: The participant who acted, or None for the system.
+        facts: Facts for everyone who can read the entry.
+        member_facts: Facts that only members can read.
+        reason: The reason that the actor gave.
+        change: If given, the card also reports this change.
+
+    Returns:
+        The sequence number of the entry.
+    """
     seq = audit.log_event(ctx, entry, poll, facts, by=by, members=members, reason=reason)
     if change is not None:
         polls.add_change(ctx.tx, poll.id, seq, change, by or 0)
     outbox.refresh_cards(ctx.tx, CARD, poll.key)
     if (poll.parts or poll.part_of) and entry in _FOLLOWED:
-        tx, whole_id = ctx.tx, poll.part_of or poll.id
-        parts.forget_results(tx, whole_id)
-        tx.at_end((multipart.follow, whole_id), lambda: multipart.follow(tx, whole_id))
+        tx, parent_id = ctx.tx, poll.part_of or poll.id
+        parts.forget_results(tx, parent_id)
+        tx.at_end((multipart.follow, parent_id), lambda: multipart.follow(tx, parent_id))
     return seq

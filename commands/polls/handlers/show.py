@@ -1,4 +1,4 @@
-"""`/poll show` and `/poll list`. They only read."""
+"""The read-only commands `/poll show` and `/poll list`, and polls on web pages."""
 
 from __future__ import annotations
 
@@ -45,22 +45,22 @@ from storage.polls.states import OffReason, PollStatus, Visibility
 from storage.session import UnitOfWork
 
 REASONS_SHOWN = 10
-"""In Details; all of them stand beside the votes."""
+"""The number of reasons in the details. The list of votes has all of them."""
 PAGE = 25
-"""People on one page."""
 MOST_IN_FILE = 100_000
 LISTED = 10
 ON_PAGE = 50
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    """Show a poll's details or one of its sections, or its page if the request comes from the web."""
     if command.poll.asks_everybody:
         return show_open_call(ctx, command.poll)
     if ctx.is_page:
         return page_of(ctx, command.poll)
     blocks = _PARTS[command.part](ctx, command) if command.part else _details(ctx, command.poll)
-    reader = ctx.group.reader if command.part is Part.MINUTES else UNKNOWN_READER
-    return Reply(blocks, reader=reader, window=verbatim(command.poll.question))
+    locale = ctx.group.reader if command.part is Part.MINUTES else UNKNOWN_READER
+    return Reply(blocks, reader=locale, window=verbatim(command.poll.question))
 
 
 def can_open_ballot(ctx: CommandContext[UnitOfWork], path: str) -> bool:
@@ -74,46 +74,53 @@ def can_open_ballot(ctx: CommandContext[UnitOfWork], path: str) -> bool:
 
 def _details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     tx = ctx.tx
-    seen = build_details(tx, poll, ctx.group, public=ctx.is_outside)
-    member = ctx.membership_or_none is not None
-    named = shows_names(poll) and member
-    reasons = _as_told(tx, poll, ballots.votes_with_reason(tx, poll.id, REASONS_SHOWN)) if named else []
-    keeps = bool(seen.declared or interests.in_general(tx, poll.group_id))
-    again = poll_series.next_planned(tx, poll.id)
-    manage = permissions.menu_buttons(ctx, poll)
-    if again is not None and permissions.manages(ctx, poll):
-        manage = (*manage, stop_button(again.group_id, again.key))
-    listed = item_report.listed(ctx, poll, 1) if poll.parts else ()
-    voting = vote_buttons(poll) if poll.part_of is not None and permissions.can_vote(ctx, poll) else ()
-    offered = [*views.buttons(seen, named=named, keeps_interests=keeps, is_member=member)]
-    is_unanswered = poll.state == PollStatus.CLOSED and seen.outcome and seen.outcome.tone is Tone.OVER
-    can_repeat = again is None and not poll.purpose and can_use(ctx, get_signature(Open))
+    details = build_details(tx, poll, ctx.group, public=ctx.is_outside)
+    is_member = ctx.membership_or_none is not None
+    shows_voters = shows_names(poll) and is_member
+    reasons = (
+        _as_told(tx, poll, ballots.votes_with_reason(tx, poll.id, REASONS_SHOWN)) if shows_voters else []
+    )
+    has_interests = bool(details.declared or interests.in_general(tx, poll.group_id))
+    next_poll = poll_series.next_planned(tx, poll.id)
+    manage_buttons = permissions.menu_buttons(ctx, poll)
+    if next_poll is not None and permissions.manages(ctx, poll):
+        manage_buttons = (*manage_buttons, stop_button(next_poll.group_id, next_poll.key))
+    item_blocks = item_report.listed(ctx, poll, 1) if poll.parts else ()
+    voting_blocks = vote_buttons(poll) if poll.part_of is not None and permissions.can_vote(ctx, poll) else ()
+    buttons = [
+        *views.buttons(details, named=shows_voters, keeps_interests=has_interests, is_member=is_member)
+    ]
+    is_unanswered = poll.state == PollStatus.CLOSED and details.outcome and details.outcome.tone is Tone.OVER
+    can_repeat = next_poll is None and not poll.purpose and can_use(ctx, get_signature(Open))
     if is_unanswered and can_repeat and not permissions.manages(ctx, poll):
-        offered.append(make_repeat_button(poll))  # Those who manage it have that in their menu.
+        buttons.append(make_repeat_button(poll))  # Managers have this button in their menu.
     return views.shown(
-        seen,
+        details,
         own_vote(ctx, poll),
         ctx.registry.within(ctx, "poll", poll),
-        # Objections stand by themselves, with their answers.
+        # Objections are shown separately, with their responses.
         reasons=[vote for vote in reasons if vote.choice != OBJECT],
-        offered=offered,
-        manage=manage,
+        offered=buttons,
+        manage=manage_buttons,
         card=_card(ctx, poll),
-        again=again,
-        parts=(*listed, *voting),
+        again=next_poll,
+        parts=(*item_blocks, *voting_blocks),
         reminders=reminders.render_counts(ctx, poll),
     )
 
 
 def _card(ctx: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None:
-    """Where people discuss the poll: its card here, or in a channel of the group on the same platform."""
-    here, tx = ctx.request.channel, ctx.tx
-    if not tx.capabilities.get(here).has_message_links or poll.state != PollStatus.OPEN:
+    """Find the card at which an open poll is discussed: in this channel, or another on the same platform."""
+    current, tx = ctx.request.channel, ctx.tx
+    if not tx.capabilities.get(current).has_message_links or poll.state != PollStatus.OPEN:
         return None
-    channels = [str(here.home), *groups.list_channel_addresses(tx, poll.group_id)]
-    same = (channel for channel in channels if ChannelRef.parse(channel).platform == here.platform)
+    channels = [str(current.home), *groups.list_channel_addresses(tx, poll.group_id)]
+    same_platform = (
+        channel for channel in channels if ChannelRef.parse(channel).platform == current.platform
+    )
     return next(
-        (card for channel in same if (card := outbox.find_posted_card(tx, CARD, poll.key, channel))), None
+        (card for channel in same_platform if (card := outbox.find_posted_card(tx, CARD, poll.key, channel))),
+        None,
     )
 
 
@@ -123,73 +130,90 @@ def page_of(
     facts: Sequence[page.Row] = (),
     decided: ListItem | None = None,
 ) -> Reply:
-    """Its page on the web, or that of the decision that came of it. That has `facts` of its own, and stands in lists as
-    `decided`."""
+    """Render the web page of a poll, or of the decision that resulted from it.
+
+    Args:
+        ctx: The viewer's context.
+        poll: The poll.
+        facts: Additional rows, which a decision supplies.
+        decision_entry: How the decision appears in lists, or None for the poll's own page.
+
+    Returns:
+        The page, showing only what the viewer may see.
+    """
     tx = ctx.tx
-    seen = build_details(tx, poll, ctx.group, public=ctx.is_outside)
-    within = ctx.registry.within(ctx, "poll", poll)
-    ended = decided.at if decided else poll.ended_at
+    details = build_details(tx, poll, ctx.group, public=ctx.is_outside)
+    related = ctx.registry.within(ctx, "poll", poll)
+    ended_at = decided.at if decided else poll.ended_at
     earlier = polls.by_id(tx, poll.follows) if poll.follows else None
-    heard = None
+    comment_period = None
     if earlier is not None and visibility.is_visible(ctx, "poll", earlier):
-        heard = page.entry(earlier, get_outcome(tx, earlier, public=ctx.is_outside))
-    shown = page.PollPage(
-        details=seen,
+        comment_period = page.entry(earlier, get_outcome(tx, earlier, public=ctx.is_outside))
+    poll_page = page.PollPage(
+        details=details,
         own=own_vote(ctx, poll),
-        within=within,
+        within=related,
         is_member=ctx.membership_or_none is not None,
         mails=ctx.web is not None and ctx.web.mails,
         facts=facts,
-        day=day_and_year(ended.astimezone(get_timezone(ctx.group.zone)), ctx.locale.language)
-        if ended
+        day=day_and_year(ended_at.astimezone(get_timezone(ctx.group.zone)), ctx.locale.language)
+        if ended_at
         else "",
-        parts=item_report.on_parts(ctx, seen) if poll.parts else (),
-        heard=heard,
+        parts=item_report.on_parts(ctx, details) if poll.parts else (),
+        heard=comment_period,
         reminders=reminders.render_counts(ctx, poll),
-        manage=(*permissions.menu_buttons(ctx, poll), *within.manage),
+        manage=(*permissions.menu_buttons(ctx, poll), *related.manage),
     )
-    return Reply(shown.blocks(), entry=decided or page.entry(poll, seen.outcome))
+    return Reply(poll_page.blocks(), entry=decided or page.entry(poll, details.outcome))
 
 
 def own_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> OwnVote:
-    place, tx = poll.place, ctx.tx
-    if place is None:
-        aside = None if ctx.person.id is None else alternates.non_voter(tx, poll.id, ctx.person.id)
-        if aside is None:
+    """Return the caller's vote in a poll, with any recusal, alternate and edits since they voted."""
+    voter, tx = poll.place, ctx.tx
+    if voter is None:
+        non_voter = None if ctx.person.id is None else alternates.non_voter(tx, poll.id, ctx.person.id)
+        if non_voter is None:
             return OwnVote(None)
-        return OwnVote(None, recused=aside.off == OffReason.RECUSED, instead=aside.alternate)
-    choice = place.choice
-    if place.voted_secretly:
-        choice = secret_ballots.read_own_choice(tx, poll.id, place.seat_id, ctx.auth)
+        return OwnVote(None, recused=non_voter.off == OffReason.RECUSED, instead=non_voter.alternate)
+    choice = voter.choice
+    if voter.voted_secretly:
+        choice = secret_ballots.read_own_choice(tx, poll.id, voter.seat_id, ctx.auth)
     if choice and poll.parts:
-        choice = item_votes.as_a_whole(tx, poll, place.number, choice)
-    others = alternates.substitutes(tx, poll.id) if place.stands_for else ()
-    stands_for = next((each.name for each in others if each.number == place.number), "")
-    return OwnVote(choice, stands_for=stands_for, changed=text_version.news_of_vote(ctx, poll))
+        choice = item_votes.as_a_whole(tx, poll, voter.number, choice)
+    roll_alternates = alternates.substitutes(tx, poll.id) if voter.stands_for else ()
+    alternate_for = next(
+        (alternate.name for alternate in roll_alternates if alternate.number == voter.number), ""
+    )
+    return OwnVote(choice, stands_for=alternate_for, changed=text_version.news_of_vote(ctx, poll))
 
 
-# Parts of it
+# Sections
 
 
 def _voters(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
-    """The people who can vote. It never tells who has voted."""
-    poll, tx, first = command.poll, ctx.tx, command.page == 1
+    """Render a page of the roll. It never shows who has voted."""
+    poll, tx, is_first_page = command.poll, ctx.tx, command.page == 1
     _must_be_member(ctx)
     if poll.state == PollStatus.SCHEDULED:
         raise CommandError(
             Text("Who can vote is fixed when voting opens, {opens}.", opens=RelativeTime(poll.opens_at))
         )
     rows = ballots.roll_members(tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
-    stand_for = {each.number: each.name for each in alternates.substitutes(tx, poll.id)}
-    interested, recused = interests.declared(tx, poll.id), alternates.recusals(tx, poll.id) if first else []
-    people = [
+    replaced_names = {alternate.number: alternate.name for alternate in alternates.substitutes(tx, poll.id)}
+    interested, recused = (
+        interests.declared(tx, poll.id),
+        alternates.recusals(tx, poll.id) if is_first_page else [],
+    )
+    voters = [
         (
-            each.stakeholder,
-            conflicts.name_with_notes(each, stand_for.get(each.number, ""), each.number in interested),
+            member.stakeholder,
+            conflicts.name_with_notes(
+                member, replaced_names.get(member.number, ""), member.number in interested
+            ),
         )
-        for each in rows[:PAGE]
+        for member in rows[:PAGE]
     ]
-    return lists.voters(poll, people, recused, _following(rows, command.page))
+    return lists.voters(poll, voters, recused, _following(rows, command.page))
 
 
 def _votes(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
@@ -210,18 +234,18 @@ def _votes(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
 def _as_told(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:
     if not poll.parts:
         return votes
-    return [each._replace(choice=item_votes.as_a_whole(tx, poll, each.number, each.choice)) for each in votes]
+    return [vote._replace(choice=item_votes.as_a_whole(tx, poll, vote.number, vote.choice)) for vote in votes]
 
 
 def _minutes(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
-    seen = build_details(ctx.tx, command.poll, ctx.group, public=ctx.is_outside)
-    if seen.outcome is None:
+    details = build_details(ctx.tx, command.poll, ctx.group, public=ctx.is_outside)
+    if details.outcome is None:
         raise CommandError(Text("There is a text for the minutes when the poll has closed."))
-    return (Quote(minutes.paragraph(seen, seen.outcome), copied=True),)
+    return (Quote(minutes.paragraph(details, details.outcome), copied=True),)
 
 
 def _file(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
-    """All votes by ranking or points. Everybody can count them again."""
+    """Render the ballots of a ranked or scored poll as a file, so that any member can recount them."""
     poll, tx = command.poll, ctx.tx
     _must_be_member(ctx)
     if poll.state != PollStatus.CLOSED:
@@ -229,18 +253,18 @@ def _file(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     if poll.parts:
         raise CommandError(Text("There is no file of these votes."))
     if poll.visibility == Visibility.SECRET:
-        counted = get_outcome(tx, poll).result
-        votes = [("", choice, number) for choice, number in (counted.published if counted else ())]
+        result = get_outcome(tx, poll).result
+        votes = [("", choice, number) for choice, number in (result.published if result else ())]
     else:
-        cast = ballots.named_votes(tx, poll.id, 0, MOST_IN_FILE)
-        votes = [(vote.name, vote.choice, 1) for vote in cast]
+        named_votes = ballots.named_votes(tx, poll.id, 0, MOST_IN_FILE)
+        votes = [(vote.name, vote.choice, 1) for vote in named_votes]
     tie = ties.of(tx, poll.id)
     sources = tie.numbers if tie is not None else ()
     voters = roll_total(get_roll(poll)).seats
-    made = vote_file(poll.short, poll.question, poll.options, get_rules(poll), voters, votes, sources)
-    if made is None:
+    export = vote_file(poll.short, poll.question, poll.options, get_rules(poll), voters, votes, sources)
+    if export is None:
         raise CommandError(Text("There is no file of these votes."))
-    return lists.file(poll, made, command.page)
+    return lists.file(poll, export, command.page)
 
 
 def _listed_parts(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
@@ -266,7 +290,7 @@ _PARTS = {
 
 
 def _following(rows: Sequence[object], page: int) -> int | None:
-    """The next page, if there is one. Raises CommandError for a page that is not there."""
+    """Return the number of the next page, if any. Raise `CommandError` if this page does not exist."""
     if not rows and page > 1:
         raise not_found(Text("There is no page {page}.", page=page))
     return page + 1 if len(rows) > PAGE else None
@@ -281,36 +305,40 @@ def _must_be_member(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def list_polls(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+    """List a page of the group's polls, optionally filtered by status or by words of the question."""
     state = command.state.value if command.state else ""
-    group, most = ctx.group, ON_PAGE if ctx.is_page else LISTED
-    skip = (command.page - 1) * most
+    group, limit = ctx.group, ON_PAGE if ctx.is_page else LISTED
+    offset = (command.page - 1) * limit
     matches = polls.list_polls(
-        ctx.tx, group.id, command.state, ctx.person.id, most + 1, skip, command.search, ctx.begins
+        ctx.tx, group.id, command.state, ctx.person.id, limit + 1, offset, command.search, ctx.begins
     )
-    following = make_next_page_button(
+    next_button = make_next_page_button(
         Text("Next", context="page"), List.path, group.id, command.page, state=state, search=command.search
     )
-    more = following if len(matches) > most else None
-    shown = matches[:most]
-    outcomes = outcomes_of(ctx.tx, shown, public=ctx.is_outside)
+    more_button = next_button if len(matches) > limit else None
+    listed_polls = matches[:limit]
+    outcomes = outcomes_of(ctx.tx, listed_polls, public=ctx.is_outside)
     if ctx.is_page:
         title = Text("Polls of {group}", group=group.name)
-        entries = tuple(page.entry(poll, outcomes.get(poll.id)) for poll in shown)
-        return Reply(search_page(title, "poll list", command.search, entries, more))
-    return Reply(lists.listed(shown, outcomes, group, more))
+        entries = tuple(page.entry(poll, outcomes.get(poll.id)) for poll in listed_polls)
+        return Reply(search_page(title, "poll list", command.search, entries, more_button))
+    return Reply(lists.listed(listed_polls, outcomes, group, more_button))
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """What is open, the next deadline first. The public reads first what it can answer."""
+    """Yield the open polls for the group's page, earliest deadline first.
+
+    The public sees the calls that it can respond to at the top.
+    """
     if ctx.group.stage is GroupStatus.CLOSED:
         return
     rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, ON_PAGE, since=ctx.begins)
     rows.sort(key=lambda poll: poll.closes_at)
-    asked = [poll for poll in rows if poll.asks_everybody and not poll.purpose and ctx.is_public]
-    if asked:
+    public_calls = [poll for poll in rows if poll.asks_everybody and not poll.purpose and ctx.is_public]
+    if public_calls:
         yield Heading(Text("What do you think?"))
-        yield from (page.invitation(poll) for poll in asked)
-    if others := [poll for poll in rows if poll not in asked]:
+        yield from (page.invitation(poll) for poll in public_calls)
+    if others := [poll for poll in rows if poll not in public_calls]:
         yield Heading(Text("Being decided") if ctx.is_public else Text("Also open"))
     for poll in others:
         if poll.asks_everybody:
@@ -323,7 +351,7 @@ def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
 
 
 def polls_to_vote_on(ctx: CommandContext[UnitOfWork]) -> Reply:
-    """What `/vote` alone shows."""
+    """List the polls that await the caller's vote, for `/vote` without arguments."""
     group = (("group", str(ctx.group.id)),) if ctx.group_or_none else ()
     return Reply(
         tuple(

@@ -1,1 +1,1 @@
-"""Open letters, which everybody can sign. Replies by email are in `commands/polls/email_replies`."""
+"""Open letters, which anyone can sign. Their commands are registered by the polls feature."""

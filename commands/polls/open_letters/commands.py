@@ -1,4 +1,4 @@
-"""TODO."""
+"""Declarations of the commands for signing open letters."""
 
 from enum import StrEnum
 from typing import Annotated
@@ -10,12 +10,12 @@ from commands.polls.commands import OfPoll, Read
 
 
 class For(StrEnum):
-    """For whom somebody signs."""
+    """On whose behalf someone signs."""
 
     ORGANISATION = "organisation"
     MYSELF = "myself"
     NOBODY = "nobody"
-    """They take their signature back."""
+    """Withdraws the signature."""
 
 
 class Sign(OfPoll):

@@ -1,4 +1,4 @@
-"""TODO."""
+"""Inbox items about open letters."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from storage.session import UnitOfWork
 
 
 def list_signature_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Letters that were edited after this person had signed them."""
+    """Yield an inbox item for each open letter that was edited after the caller signed it."""
     for letter in signatures.to_sign_again(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
         poll = polls.find_in_any_group(ctx.tx, letter.poll_key)
         assert poll is not None, "a poll is never deleted"
-        counts = poll.digests.counts(letter.digest)
-        changed = text_version.what_changed(ctx, poll, letter.changed_seq, counts=counts)
-        yield views.to_sign_again(poll, letter.organisation, changed, counts=counts)
+        is_counted = poll.digests.counts(letter.digest)
+        edit_notices = text_version.what_changed(ctx, poll, letter.changed_seq, counts=is_counted)
+        yield views.to_sign_again(poll, letter.organisation, edit_notices, counts=is_counted)

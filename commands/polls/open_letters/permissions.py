@@ -1,4 +1,4 @@
-"""TODO."""
+"""Guards for signing open letters."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from storage.session import UnitOfWork
 
 
 def may_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for what is no letter, or is not open."""
+    """Check that a poll is an open letter and is open for signatures."""
     if poll.method == VotingMethod.NAMES:
         raise not_yet(poll)
     if poll.method != VotingMethod.SIGNATURES:
@@ -21,5 +21,6 @@ def may_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def may_strike(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check that a poll is an open letter, in any state."""
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))

@@ -1,4 +1,4 @@
-"""TODO."""
+"""Judging by its domain name whether an email address belongs to an organisation."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 
 _SHORTEST: Final = 3
 _BELOW_COUNTRY: Final = frozenset(("ac", "co", "com", "edu", "go", "gob", "gouv", "gov", "net", "or", "org"))
-"""As in harbour.org.uk."""
+"""Generic labels below a country code, as in harbour.org.uk."""
 _FOR_EVERYBODY: Final = frozenset(
     (
         "163",
@@ -45,13 +45,15 @@ _FOR_EVERYBODY: Final = frozenset(
         "zoho",
     )
 )
-"""Anybody can have an address there."""
+"""Email providers at which anyone can have an address."""
 
 
 def own_domain(organisation: str, address: str) -> str:
-    """The domain of the address, if it is named after the organisation: by its first words, or by its initials. Else
-    empty. `organisation` is folded. "harbour co-op" has harbour.example and mail.harbour-coop.org.uk, but not
-    harbour.evil.example."""
+    """Return an address's domain if it is named after an organisation's first words or initials, otherwise "".
+
+    `organization` must be normalised. "harbour co-op" matches harbour.example and mail.harbour-coop.org.uk,
+    but not harbour.evil.example.
+    """
     domain = address.rpartition("@")[2].casefold()
     labels = domain.split(".")[:-1]
     if len(labels) > 1 and labels[-1] in _BELOW_COUNTRY:

@@ -1,1 +1,1 @@
-"""Questions that everybody can comment on, also without an account."""
+"""Public comment periods, in which anyone can comment on a text, even without an account."""

@@ -1,4 +1,4 @@
-"""People from outside who take part by a public page: they have a number in the group, and no right."""
+"""Guests: outsiders who take part through a public page. They have a participant number but no permissions."""
 
 from __future__ import annotations
 
@@ -13,28 +13,30 @@ from storage.session import UnitOfWork
 
 
 def without_links(ctx: CommandContext[UnitOfWork], typed: str) -> str:
-    """What somebody from outside wrote leads nowhere. Members can link."""
+    """Return a text with its links disabled, unless the caller is a member."""
     return typed if ctx.membership_or_none is not None else disable_links(typed)
 
 
 def own_number(ctx: CommandContext[UnitOfWork]) -> int | None:
-    """The caller's number in the group, also after they left it. None for people who were never members, or were
-    removed."""
+    """Return the caller's participant number, even if they have left the group.
+
+    It is None for someone who never took part or was removed.
+    """
     if ctx.membership_or_none is not None:
         return ctx.membership_or_none.number
     if ctx.person.id is None:
         return None
-    seat = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
-    return None if seat is None or seat.removed else seat.number
+    membership = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
+    return None if membership is None or membership.removed else membership.number
 
 
 def must_be_welcome(ctx: CommandContext[UnitOfWork]) -> None:
-    """Everybody who reads it can take part. Raises CommandError for who was removed."""
+    """Check that the caller was not removed from the group. Anyone else who can read a call may take part."""
     person_id, tx, group = ctx.person.id, ctx.tx, ctx.group
-    seat = None if person_id is None else memberships.find_latest(tx, group.id, person_id)
-    known = [] if person_id is None else linking.list_accounts(tx, person_id)
-    if (seat is not None and seat.removed) or erased_accounts.was_removed(
-        tx, known or [ctx.account], group.id
+    membership = None if person_id is None else memberships.find_latest(tx, group.id, person_id)
+    accounts = [] if person_id is None else linking.list_accounts(tx, person_id)
+    if (membership is not None and membership.removed) or erased_accounts.was_removed(
+        tx, accounts or [ctx.account], group.id
     ):
         raise permission_denied(
             Text("A coordinator removed you from {group}, so you cannot comment.", group=group.name)
@@ -42,16 +44,19 @@ def must_be_welcome(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def take_part(ctx: CommandContext[UnitOfWork]) -> int:
-    """The caller's number. Who has none is a guest from now on. A guest who proves their address is called as they say:
-    a forged e-mail may have given them another name."""
-    tx, known = ctx.tx, ctx.request.known
+    """Return the caller's participant number, adding them as a guest if they have none.
+
+    A guest who has proved their email address gets the name that they give, because a forged email may have
+    set another.
+    """
+    tx, platform_info = ctx.tx, ctx.request.known
     if ctx.membership_or_none is not None:
         return ctx.membership.number
-    name = disable_links(known.name or ctx.person.name or ctx.account.user)
+    name = disable_links(platform_info.name or ctx.person.name or ctx.account.user)
     person_id = tx.person_of(ctx.account, disable_links(ctx.person.name) or name, ctx.now)
-    seat = memberships.find_latest(tx, ctx.group.id, person_id)
-    if seat is None or seat.removed:
+    membership = memberships.find_latest(tx, ctx.group.id, person_id)
+    if membership is None or membership.removed:
         return memberships.add_guest(tx, ctx.group.id, person_id, name, ctx.now)
-    if known.mail and known.name and seat.arrival == JoinMethod.GUEST:
-        memberships.set_name(tx, seat.id, seat.group_id, person_id, seat.number, name)
-    return seat.number
+    if platform_info.mail and platform_info.name and membership.arrival == JoinMethod.GUEST:
+        memberships.set_name(tx, membership.id, membership.group_id, person_id, membership.number, name)
+    return membership.number

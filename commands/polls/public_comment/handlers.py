@@ -1,4 +1,4 @@
-"""TODO."""
+"""Showing a call to the public: a comment period, an open letter or a call for nominations."""
 
 from __future__ import annotations
 
@@ -26,36 +26,36 @@ ON_PAGE = 1000
 
 
 def show_open_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
-    """All that there is to know of it, in a chat and on its page."""
+    """Show a call to the public in full, in a chat or as a web page."""
     details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outside)
-    within = ctx.registry.within(ctx, "poll", poll)
-    parts = polls.list_items(ctx.tx, poll.id) if poll.parts else ()
-    comes_by_mail = ctx.is_page and ctx.web is not None and ctx.web.mails
-    can_comment = comes_by_mail and poll.state == PollStatus.OPEN and details.heard is not None
-    manage = (*permissions.menu_buttons(ctx, poll), *within.manage)
-    shown = views.shown(
+    related = ctx.registry.within(ctx, "poll", poll)
+    items = polls.list_items(ctx.tx, poll.id) if poll.parts else ()
+    accepts_email = ctx.is_page and ctx.web is not None and ctx.web.mails
+    can_comment = accepts_email and poll.state == PollStatus.OPEN and details.heard is not None
+    manage_buttons = (*permissions.menu_buttons(ctx, poll), *related.manage)
+    blocks = views.shown(
         details,
-        parts,
+        items,
         _signatories(ctx, details),
-        within,
-        () if ctx.is_page else manage,
+        related,
+        () if ctx.is_page else manage_buttons,
         ctx.group if can_comment else None,
     )
     if ctx.is_page:
-        managed = poll_page.managed(Text("Manage this call"), manage)
-        return Reply((*shown, *managed), entry=poll_page.entry(poll, details.outcome))
-    return Reply(shown, window=verbatim(poll.question))
+        manage_blocks = poll_page.managed(Text("Manage this call"), manage_buttons)
+        return Reply((*blocks, *manage_blocks), entry=poll_page.entry(poll, details.outcome))
+    return Reply(blocks, window=verbatim(poll.question))
 
 
 def _signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -> Iterable[Block]:
-    """Of a letter, with the way to sign it."""
-    tx, poll, signed = ctx.tx, details.poll, details.signed
-    if signed is None:
+    """Render the signatories of an open letter, with a way to sign it. Other calls have none."""
+    tx, poll, counts = ctx.tx, details.poll, details.signed
+    if counts is None:
         return ()
-    most = ON_PAGE if ctx.is_page else LISTED
-    organisations = signatures.organisations(tx, poll.id, most)
-    people = signatures.people(tx, poll.id, most - len(organisations))
-    more = signed.organisations + signed.people - len(organisations) - len(people)
+    limit = ON_PAGE if ctx.is_page else LISTED
+    organizations = signatures.organisations(tx, poll.id, limit)
+    individuals = signatures.people(tx, poll.id, limit - len(organizations))
+    unlisted = counts.organisations + counts.people - len(organizations) - len(individuals)
     signing: tuple[Block, ...] = ()
     if poll.state == PollStatus.OPEN and ctx.is_page:
         signing = (
@@ -78,4 +78,4 @@ def _signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -> Itera
             ButtonRow((open_letter.sign_button(poll), *open_letter.take_back(poll, has_signed=has_signed))),
         )
     removed = open_letter.removed(signatures.removals(tx, poll.group_id, poll.short))
-    return *signing, *open_letter.listed(organisations, people, more), *removed
+    return *signing, *open_letter.listed(organizations, individuals, unlisted), *removed

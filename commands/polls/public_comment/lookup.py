@@ -1,4 +1,4 @@
-"""TODO."""
+"""Finding the public page of a call, and the comments that await a response."""
 
 from __future__ import annotations
 
@@ -13,21 +13,38 @@ from storage.session import UnitOfWork
 
 
 def unanswered(tx: UnitOfWork, group_id: int) -> list[WaitingText]:
-    """The texts whose comments hold up their next step. Those that anybody could have forged do not."""
-    texts = comments.of_group(tx, group_id)
-    return [text._replace(waiting=n) for text in texts if (n := comments.waiting(tx, text.poll_id))]
+    """List the comment periods whose unanswered comments hold up the next stage.
+
+    Comments that anyone could have forged are not counted.
+    """
+    periods = comments.of_group(tx, group_id)
+    return [
+        period._replace(waiting=count)
+        for period in periods
+        if (count := comments.waiting(tx, period.poll_id))
+    ]
 
 
 def answer_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[Button, ...]:
-    """Leads to the first comment that waits for an answer."""
-    waiting = comments.without_answer(tx, poll_id, 1)
+    """Build the button for responding to a poll's first unanswered comment.
+
+    Args:
+        tx: The unit of work.
+        group_id: The poll's group.
+        poll_id: The poll.
+
+    Returns:
+        One button, or none if every comment has a response.
+    """
+    pending = comments.without_answer(tx, poll_id, 1)
     return tuple(
-        make_button(Text("Answer"), "objection answer", group_id, objection=each.key) for each in waiting
+        make_button(Text("Answer"), "objection answer", group_id, objection=comment.key)
+        for comment in pending
     )
 
 
 def find_public_url(web: WebLinks | None, poll: Poll, group: Group) -> str:
-    """The address of its page, without what browsers add. Empty where we have no pages."""
+    """Format the URL of a poll's public page without its scheme, or return "" if there is no such page."""
     if web is None or group.public_from is None:
         return ""
     return f"{web.url.partition('://')[2]}/{group.address}/{poll.short}"

@@ -1,4 +1,4 @@
-"""TODO."""
+"""Guards for calls to the public."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from storage.session import UnitOfWork
 
 
 def must_reach_them(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError unless everybody can read the question."""
-    since = ctx.group.public_from
-    if since is None:
-        public = make_button(Text("Make it public"), "group set", ctx.group.id, public="yes")
+    """Check that the group is already public, because a call to the public needs a page that anyone can read."""
+    public_from = ctx.group.public_from
+    if public_from is None:
+        button = make_button(Text("Make it public"), "group set", ctx.group.id, public="yes")
         text = Text("This group is not public. To ask everybody, it needs a public page.")
-        raise CommandError(text, buttons=(public,))
-    if since > ctx.now:
+        raise CommandError(text, buttons=(button,))
+    if public_from > ctx.now:
         raise CommandError(
-            Text("Everybody can read this group from {day}. Ask them then.", day=ShortDay(since))
+            Text("Everybody can read this group from {day}. Ask them then.", day=ShortDay(public_from))
         )

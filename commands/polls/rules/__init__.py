@@ -1,4 +1,5 @@
-"""The rules of polls, from values to values.
+"""Decision rules for polls: ballot parsing, quorums, thresholds and counting.
 
-No storage, no clock, no texts for people, no floats. `commands.polls.views` writes sentences from these values.
+Everything here is a pure function of its arguments. It uses no storage, no clock and no floating-point
+arithmetic in a count, and it produces no user-facing text: `commands.polls.views` renders the results.
 """

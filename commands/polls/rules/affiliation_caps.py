@@ -1,10 +1,11 @@
-"""How many votes of one affiliation count, where a charter sets a cap.
+"""Affiliation caps, which limit how many votes from one organisation are counted.
 
-Such rules are "one organisation, one vote" (W3C Process 5.2.3) and "no more than two of one affiliation" (nominating
-committee of the IETF, RFC 8713). They do not say whose votes count when people of one affiliation differ. We take votes
-in proportion to how many people made each choice, by the method of Sainte-Laguë. It does not matter who voted first.
+Examples are "one organisation, one vote" (W3C Process, section 5.2.3) and "no more than two with the same
+affiliation" (IETF nominating committee, RFC 8713). Neither says whose votes count when colleagues disagree,
+so the capped votes are apportioned among their choices by the Sainte-Laguë method. The order of voting is
+irrelevant.
 
-People without an affiliation stand for themselves.
+Voters without an affiliation are not capped.
 """
 
 from __future__ import annotations
@@ -17,36 +18,39 @@ from commands.polls.rules.results import BallotCount
 
 
 def capped(rows: Iterable[BallotCount], cap: int) -> tuple[BallotCount, ...]:
-    """The votes that count, of a stakeholder group or of all. With a cap of 0 all do."""
+    """Return the ballot counts with at most `cap` votes for each affiliation.
+
+    A cap of 0 means no limit. Rows of affiliated voters are returned without their stakeholder group.
+    """
     counts = tuple(rows)
     if not cap:
         return counts
-    together: dict[str, Counter[str]] = defaultdict(Counter)
+    by_affiliation: dict[str, Counter[str]] = defaultdict(Counter)
     for row in counts:
         if row.affiliation:
-            together[row.affiliation][row.choice] += row.ballots
+            by_affiliation[row.affiliation][row.choice] += row.ballots
     return (
         *(row for row in counts if not row.affiliation),
         *(
             BallotCount("", choice, number, affiliation)
-            for affiliation, ballots in together.items()
+            for affiliation, ballots in by_affiliation.items()
             for choice, number in shared_out(ballots, cap).items()
         ),
     )
 
 
 def shared_out(ballots: Mapping[str, int], cap: int) -> Counter[str]:
-    """At most `cap` of these votes, by choice.
+    """Apportion at most `cap` votes among the choices by the Sainte-Laguë method.
 
-    The votes for each choice are divided by 1, 3, 5 and so on. The largest results stand for one vote each, up to the
-    cap. Where results are equal for the last one, none of them counts.
+    The ballots for each choice are divided by 1, 3, 5 and so on, and each of the largest quotients earns
+    one vote. If quotients tie for the last vote, none of them earns it.
     """
     if sum(ballots.values()) <= cap:
         return Counter({choice: number for choice, number in ballots.items() if number})
-    results = [
-        (Fraction(number, 2 * place + 1), choice)
+    quotients = [
+        (Fraction(number, 2 * index + 1), choice)
         for choice, number in ballots.items()
-        for place in range(min(number, cap + 1))
+        for index in range(min(number, cap + 1))
     ]
-    first_left_out = sorted((result for result, _ in results), reverse=True)[cap]
-    return Counter(choice for result, choice in results if result > first_left_out)
+    cutoff = sorted((quotient for quotient, _ in quotients), reverse=True)[cap]
+    return Counter(choice for quotient, choice in quotients if quotient > cutoff)

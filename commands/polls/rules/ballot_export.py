@@ -1,4 +1,4 @@
-"""All votes of a closed poll as a file that `convenor count` counts again, with the same result."""
+"""Export of a closed poll's ballots as a file that `convenor count` recounts with the same result."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from commands.polls.tally.score_csv import write_points
 
 @frozen
 class VoteFile:
-    """`again` is the command that counts the file, `count` its result."""
+    """A ballot file for download, with the command that recounts it and the expected tally."""
 
     name: str
     text: str
@@ -40,54 +40,64 @@ def vote_file(
     votes: Iterable[tuple[str, str, int]],
     sources: Sequence[str] = (),
 ) -> VoteFile | None:
-    """Rankings as BLT, points as CSV. None for other methods, and where not all votes count.
+    """Export ranked ballots as a BLT file, or score ballots as a CSV file.
 
-    `votes` are (name, stored choice, how often). In a secret poll the names are empty. `voters` are all who could vote.
-    `sources` are the numbers of the draw that broke a tie."""
+    Args:
+        short_id: The poll's short id, used as the file name.
+        question: The title of the BLT file.
+        options: The option labels.
+        rules: The poll's rules.
+        eligible_voters: The size of the voter roll, for Debian's quorum.
+        votes: Tuples of voter name, stored choice and number of ballots. Names are empty in a secret poll.
+        sources: The random sources of the draw that broke a tie, if any.
+
+    Returns:
+        The export, or None if the poll uses another method, has an affiliation cap, or has only abstentions.
+    """
     cast = [(name, choice, number) for name, choice, number in votes if choice not in ("", ABSTAIN)]
     if rules.cap or not cast:
         return None
     if rules.method is VotingMethod.SCORE:
-        points = [
+        scores = [
             (
                 name,
                 {
-                    get_option_number(pick) - 1: given
-                    for pick, given in parse_scores(rules.method, choice).items()
+                    get_option_number(option_key) - 1: score
+                    for option_key, score in parse_scores(rules.method, choice).items()
                 },
             )
             for name, choice, number in cast
             for _ in range(number)
         ]
-        scored = BallotSet(tuple(options), Counter(Scored(tuple(given.items())) for _, given in points))
-        return _file(f"{short}.csv", write_points(options, points), scored, ["score"], sources)
+        scored = BallotSet(tuple(options), Counter(Scored(tuple(score.items())) for _, score in scores))
+        return _file(f"{short}.csv", write_points(options, scores), scored, ["score"], sources)
     if rules.method is VotingMethod.RANKED:
         ranked = [(name, number, tiers_of(choice)) for name, choice, number in cast]
-        terms = [str(rules.counting)]
+        arguments = [str(rules.counting)]
         if rules.counting is TallyMethod.DEBIAN:
-            terms += ["--voters", str(voters)]
+            arguments += ["--voters", str(voters)]
         if rules.counting is TallyMethod.SCHULZE and rules.places > 1:
-            terms += ["--seats", "1"]  # It prints the whole order.
+            arguments += ["--seats", "1"]  # The output includes the full ranking.
         if rules.ratio > 1:
             ratio = f"{rules.ratio.numerator}:{rules.ratio.denominator}"
-            terms += [
+            arguments += [
                 part for option in range(1, len(options)) for part in ("--majority", f"{option}={ratio}")
             ]
-        together = Counter[str]()
+        ranking_counts = Counter[str]()
         for _, choice, number in cast:
-            together[choice] += number
-        rankings = election(rules, options, voters, together.items(), question)
+            ranking_counts[choice] += number
+        ballot_set = election(rules, options, voters, ranking_counts.items(), question)
         return _file(
             f"{short}.blt",
-            write_blt(options, rules.places, question, ranked, rankings.withdrawn),
-            rankings,
-            terms,
+            write_blt(options, rules.places, question, ranked, ballot_set.withdrawn),
+            ballot_set,
+            arguments,
             sources,
         )
     return None
 
 
 def _file(name: str, text: str, votes: BallotSet, rule: list[str], sources: Sequence[str]) -> VoteFile:
-    drawn = [part for source in sources for part in ("--source", source)]
-    again = shlex.join(["convenor", "count", name, "--rule", *rule, *drawn])
-    return VoteFile(name, text, again, votes, count(votes, rule[0], sources))
+    source_arguments = [part for source in sources for part in ("--source", source)]
+    command = shlex.join(["convenor", "count", name, "--rule", *rule, *source_arguments])
+    return VoteFile(name, text, command, votes, count(votes, rule[0], sources))

@@ -1,15 +1,15 @@
-"""What a person may put on a ballot, and the one string that is stored.
+"""Parsing of a voter's input into a stored choice, the canonical string that represents a ballot.
 
-| stored | where |
+| Stored choice | Meaning |
 |---|---|
-| `yes` `no` `abstain` `agree` `stand-aside` `object` `live` | answers of the method |
-| `step-3` `fist-4` | steps of a scale |
-| `#2` | the second option |
+| `yes` `no` `abstain` `agree` `stand-aside` `object` `live` | a fixed choice of the voting method |
+| `step-3` `fist-4` | a step on a scale |
+| `#2` | the second option (an option key) |
 | `#1|#3` | several options |
 | `#2>#1=#3` | a ranking |
-| `#1=5|#3=2` | marks |
+| `#1=5|#3=2` | ratings |
 
-Reading a stored choice gives itself. So a button carries it, and always means what it shows.
+A stored choice parses to itself, so a button can carry it as its payload without ambiguity.
 """
 
 from __future__ import annotations
@@ -38,39 +38,43 @@ from commands.polls.rules.scores import read_marks
 
 
 def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
-    """The single answers of a poll, in the order in which they are shown.
+    """List the individual choices on a poll's ballot, in display order.
 
-    Where a poll has options, people can also abstain. They cannot where an option says so itself, where each option
-    is marked anyway, and where the rules do not allow it.
+    A poll with options also offers an abstention, unless one of the options already is one, the poll is a
+    hum or an availability poll, or the rules forbid abstaining.
     """
     method = rules.method
     if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
         return tuple(f"#{number}" for number in range(1, len(options) + 1))
-    answers = numbered(options) if method.has_options else method.traits.answers
+    choices = numbered(options) if method.has_options else method.traits.answers
     if rules.confirms:
-        answers = (*answers[: len(options)], NO, *answers[len(options) :])
-    return tuple(choice for choice in answers if choice != ABSTAIN) if rules.no_abstaining else answers
+        choices = (*choices[: len(options)], NO, *choices[len(options) :])
+    return tuple(choice for choice in choices if choice != ABSTAIN) if rules.no_abstaining else choices
 
 
 def picks(choice: str) -> tuple[str, ...]:
-    """The single choices that a stored choice holds: `#1|#3` holds two."""
+    """Split a stored choice into its individual choices: `#1|#3` gives `#1` and `#3`."""
     return tuple(choice.split("|"))
 
 
 def read_choice(rules: PollRules, options: Sequence[str], typed: str) -> str:
-    """The choice to store for what a person typed or pressed. Raises `InvalidChoiceError`."""
-    known = list_choices(rules, options)
+    """Parse typed text or a button payload into a stored choice.
+
+    Raises:
+        InvalidChoiceError: The text is not a valid ballot under these rules.
+    """
+    valid_choices = list_choices(rules, options)
     if not typed.strip():
-        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, known)
+        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, valid_choices)
     try:
         choice = _read_approvals(options, typed) if rules.confirms else _read(rules.method, options, typed)
-    except InvalidChoiceError as bad:
-        if ABSTAIN in known or ABSTAIN not in bad.candidates:
+    except InvalidChoiceError as error:
+        if ABSTAIN in valid_choices or ABSTAIN not in error.candidates:
             raise
-        others = tuple(candidate for candidate in bad.candidates if candidate != ABSTAIN)
-        raise InvalidChoiceError(bad.typed, bad.fault, others) from None
-    if choice == ABSTAIN and ABSTAIN not in known:
-        raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, known)
+        others = tuple(candidate for candidate in error.candidates if candidate != ABSTAIN)
+        raise InvalidChoiceError(error.typed, error.fault, others) from None
+    if choice == ABSTAIN and ABSTAIN not in valid_choices:
+        raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, valid_choices)
     return choice
 
 
@@ -91,7 +95,7 @@ def _read(method: VotingMethod, options: Sequence[str], typed: str) -> str:
 
 
 def _read_approvals(options: Sequence[str], typed: str) -> str:
-    """Read a ballot of an uncontested election, on which yes approves all candidates and no approves none."""
+    """Parse a ballot in an uncontested election, where yes approves all candidates and no approves none."""
     if typed == NO or not labelled(options, typed):
         if is_answer(typed, YES):
             return "|".join(numbered(options)[: len(options)])
@@ -103,54 +107,63 @@ def _read_approvals(options: Sequence[str], typed: str) -> str:
 
 
 def _word(method: VotingMethod, typed: str, labels: Sequence[str]) -> str:
-    """One of the method's own answers; `labels` are the words that the poll has for them, if it has its own."""
-    answers = method.traits.answers
-    if typed in answers:
+    """Parse one of the method's fixed choices. `labels` are the poll's custom names for them, if any."""
+    choices = method.traits.answers
+    if typed in choices:
         return typed
-    if own := labelled(labels, typed):
-        return answers[get_option_number(own[0]) - 1]
-    for answer in answers:
-        if plainly(typed) == _OTHER_NAMES.get(answer) or is_answer(typed, answer):
-            return answer
-    raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, answers)
+    if matches := labelled(labels, typed):
+        return choices[get_option_number(matches[0]) - 1]
+    for choice in choices:
+        if plainly(typed) == _OTHER_NAMES.get(choice) or is_answer(typed, choice):
+            return choice
+    raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, choices)
 
 
 def _several(options: Sequence[str], typed: str) -> str:
-    found = {*several(options, typed)}
-    if not found:
+    approved = {*several(options, typed)}
+    if not approved:
         raise InvalidChoiceError(typed, ChoiceFault.EMPTY, numbered(options))
-    if ABSTAIN in found and len(found) > 1:
-        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted(found)))
-    return "|".join(sorted(found, key=get_option_number))
+    if ABSTAIN in approved and len(approved) > 1:
+        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted(approved)))
+    return "|".join(sorted(approved, key=get_option_number))
 
 
 def read_vote(
     rules: PollRules, options: Sequence[str], typed: str, before: str = "", place: int = 1
 ) -> tuple[str, str]:
-    """The vote as it is stored. Also the answer that stood twice in a ranking, if one did: its first place counts.
+    """Parse a vote leniently, accepting `2 1 3` as a list and ignoring repeats of an option in a list.
 
-    From the second window on, a ranking goes on after the places in `before`. Raises `InvalidChoiceError`.
+    A long ranking is entered over several forms. If `start_rank` is greater than 1, the text continues the
+    ranking in `previous_choice` from that rank.
+
+    Returns:
+        The stored choice, and the key of an option that was ranked twice ("" if none). Its first rank counts.
+
+    Raises:
+        InvalidChoiceError: The text is not a valid ballot under these rules.
     """
-    ranked = rules.method is VotingMethod.RANKED
-    if re.fullmatch(_NUMBERS, typed.strip()) and (ranked or rules.method.traits.form is BallotType.OPTIONS):
+    is_ranked = rules.method is VotingMethod.RANKED
+    if re.fullmatch(_NUMBERS, typed.strip()) and (
+        is_ranked or rules.method.traits.form is BallotType.OPTIONS
+    ):
         typed = join_list(typed.split())  # `2 1 3`
-    twice = ""
+    duplicate = ""
     try:
         choice = read_choice(rules, options, typed)
-    except InvalidChoiceError as bad:
-        if bad.fault is not ChoiceFault.TWICE or (ranked and {">", "="} & {*typed}):
+    except InvalidChoiceError as error:
+        if error.fault is not ChoiceFault.TWICE or (is_ranked and {">", "="} & {*typed}):
             raise
-        twice = bad.candidates[0]
+        duplicate = error.candidates[0]
         choice = read_choice(rules, options, _once(options, typed))
-    if ranked and place > 1:
+    if is_ranked and place > 1:
         choice = ">".join((*before.split(">")[: place - 1], choice))
-    return choice, twice if ranked else ""
+    return choice, duplicate if is_ranked else ""
 
 
 def split_vote(rules: PollRules, options: Sequence[str], typed: str) -> tuple[str, str]:
-    """Split a text into the longest vote with which it begins and the remaining words: `no, too early`.
+    """Split a text such as `no, too early` into the longest leading vote and the remaining words.
 
-    The result only fills in a ballot for the voter to review. The vote is "" if the text begins with none.
+    The result only fills in a ballot for the voter to review. The vote is "" if the text does not begin with one.
     """
     words = re.sub(r"([，。；！])(?=\S)", r"\1 ", typed, count=1).split()
     for length in range(min(len(words), _MAX_VOTE_WORDS), 0, -1):
@@ -160,7 +173,7 @@ def split_vote(rules: PollRules, options: Sequence[str], typed: str) -> tuple[st
 
 
 def _once(options: Sequence[str], typed: str) -> str:
-    """Each answer only where it stands first: the best place, or the best mark."""
+    """Keep only the first mention of each option in a list."""
     first: dict[str, str] = {}
     for part in split_list(typed):
         first.setdefault(option(options, part.rpartition("=")[0] or part), part)
@@ -171,5 +184,5 @@ _MAX_VOTE_WORDS: Final = 40
 _OTHER_NAMES: Final = {LIVE: "i can live with it"} | {
     step: step.rpartition("-")[2] for step in (*STEPS, *FISTS)
 }
-"""What ballots show for answers that are stored under another name."""
+"""Ballot labels of the choices that are stored under a different name."""
 _NUMBERS: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"

@@ -1,4 +1,9 @@
-"""What the words of declared outcomes mean."""
+"""Classification of the consensus designations that a facilitator can declare.
+
+Full consensus, consensus, divergence and minority view are defined in the GNSO Working Group Guidelines,
+section 3.6, rough consensus in RFC 2418, section 3.3, and unanimity and dissent in the W3C Process, section
+5.2.1.
+"""
 
 from __future__ import annotations
 
@@ -9,5 +14,7 @@ _REJECTS: Final = ("no consensus", "no rough consensus", "divergence", "minority
 
 
 def meaning(outcome: str) -> bool | None:
-    """Whether an outcome adopts what was proposed. None: its word leaves that open, as "dissent" does."""
-    return True if outcome in _ADOPTS else False if outcome in _REJECTS else None
+    """Return whether a designation adopts the proposal, or None if it leaves that open, as "dissent" does."""
+    if outcome in _ADOPTS:
+        return True
+    return False if outcome in _REJECTS else None

@@ -1,6 +1,6 @@
-"""The result of a poll, and the one reason for it.
+"""Counting of a poll's ballots, and determination of its result and the reason for it.
 
-Storage adds up the votes: 100,000 become a few rows. The order of the rows makes no difference.
+The storage layer aggregates identical ballots, so 100,000 votes arrive as a few rows. Their order is irrelevant.
 """
 
 from __future__ import annotations
@@ -29,55 +29,69 @@ def tally(
     objections: Objections | None = None,
     apart: Apart = NONE_APART,
 ) -> PollResult:
-    """The result of a poll. `objections` are those against it; None: each vote that objects is one. `apart` are votes
-    that do not help to reach the number that decides.
+    """Count a poll's ballots and return its result.
 
-    It passes when enough voted, nothing open stops it, one answer leads, and those in favour meet the threshold. With
-    group thresholds they must meet it in every stakeholder group, too. Abstaining and standing aside count as taking
-    part.
+    A poll passes if it is quorate, no open objection or veto blocks it, there is no tie for the lead, and
+    the votes in favour meet the threshold. A group threshold must also be met in every stakeholder group.
+    Abstaining and standing aside count towards the quorum.
 
-    Raises `ValueError` for votes that do not fit the roll.
+    Args:
+        rules: The poll's rules.
+        options: The option labels, if the method has options.
+        roll: The size of each stakeholder group on the voter roll.
+        counts: The aggregated ballots.
+        objections: The objections to the poll. If None, each `object` ballot is one open objection.
+        exclusions: The votes that do not count towards the decision quorum.
+
+    Raises:
+        ValueError: The ballots do not match the voter roll.
     """
-    rows = tuple(counts)
-    overall = totals.overall(rules, options, roll, rows, apart)
-    lines = totals.by_group(rules, options, roll, rows)
-    together: ResultRow | None = None
+    ballot_counts = tuple(counts)
+    overall = totals.overall(rules, options, roll, ballot_counts, apart)
+    group_rows = totals.by_group(rules, options, roll, ballot_counts)
+    merged_row: ResultRow | None = None
     if rules.secret and rules.method is not VotingMethod.HUM:
-        lines, together = merged(lines)
+        group_rows, merged_row = merged(group_rows)
         if overall.withheld:
-            together = None
+            merged_row = None
     if objections is None:
         objections = Objections(overall.count(OBJECT))
-    elected = None
+    election_result = None
     if rules.method is VotingMethod.RANKED:
-        elected = elect(rules, options, overall.seats, totals.rankings(rules, rows))
-    result = judge(rules, overall, lines, together, objections, elected=elected)
-    return replace(result, published=published(rows) if rules.publish else ())
+        election_result = elect(rules, options, overall.seats, totals.rankings(rules, ballot_counts))
+    result = judge(rules, overall, group_rows, merged_row, objections, elected=election_result)
+    return replace(result, published=published(ballot_counts) if rules.publish else ())
 
 
 def with_objectors(
     rules: PollRules, counts: Iterable[BallotCount], objectors: Iterable[BallotCount]
 ) -> tuple[BallotCount, ...]:
-    """The votes, without those in favour by people who raised or support an open objection. `objectors` are these
-    people, with what they voted. Those who did not vote count as against it."""
+    """Adjust the ballot counts so that nobody who raised or supports an open objection counts in favour.
+
+    `objectors` holds those voters' ballots, with an empty choice for anyone who did not vote. If the method
+    has an `object` choice, they all count as objecting. Otherwise a vote in favour becomes an abstention,
+    and a missing vote becomes a no, or an abstention if the method has no such choice.
+    """
     traits = rules.method.traits
     votes: Counter[tuple[str, str, str]] = Counter()
     for row in counts:
         votes[row.stakeholder, row.choice, row.affiliation] += row.ballots
     for row in objectors:
         if OBJECT in traits.answers:
-            instead = OBJECT
+            replacement = OBJECT
         elif not row.choice:
-            instead = NO if NO in traits.answers else ABSTAIN
+            replacement = NO if NO in traits.answers else ABSTAIN
         elif row.choice in traits.favour:
-            instead = ABSTAIN
+            replacement = ABSTAIN
         else:
             continue
         if row.choice:
             votes[row.stakeholder, row.choice, row.affiliation] -= row.ballots
-        votes[row.stakeholder, instead, row.affiliation] += row.ballots
+        votes[row.stakeholder, replacement, row.affiliation] += row.ballots
     return tuple(
-        BallotCount(group, choice, number, of) for (group, choice, of), number in votes.items() if number
+        BallotCount(stakeholder, choice, number, affiliation)
+        for (stakeholder, choice, affiliation), number in votes.items()
+        if number
     )
 
 
@@ -91,18 +105,28 @@ def judge(
     elected: Elected | None = None,
     taken: str = "",
 ) -> PollResult:
-    """What the rules make of these lines. `taken` is the answer that a draw took among those that tied."""
+    """Apply the quorums, vetoes and thresholds to vote totals and return the result.
+
+    The first rule that fails supplies the verdict.
+
+    Args:
+        rules: The poll's rules.
+        overall: The totals of all voters.
+        group_rows: The totals of each stakeholder group.
+        merged_row: The combined totals of the groups whose counts are withheld, if any.
+        objections: The objections to the poll.
+        election_result: The result of counting the rankings, in a ranked poll.
+        drawn_winner: The tied option that a draw selected, if any.
+    """
     if rules.confirms:
         return _judge_each(rules, overall, lines, together)
     method = rules.method
     leaders = (taken,) if taken else _leaders(method, overall)
-    favour = leaders if len(leaders) == 1 or not method.has_options else ()
-    overall = _tested(rules.threshold, overall, favour)
-    lines = tuple(
-        _tested(rules.group_threshold, line, favour) if line.stakeholder else line for line in lines
-    )
-    together = together and _tested(rules.group_threshold, together, favour)
-    counted = Verdict(
+    in_favor = leaders if len(leaders) == 1 or not method.has_options else ()
+    overall = _tested(rules.threshold, overall, in_favor)
+    lines = tuple(_tested(rules.group_threshold, row, in_favor) if row.stakeholder else row for row in lines)
+    together = together and _tested(rules.group_threshold, together, in_favor)
+    base_verdict = Verdict(
         case=ResultReason.PASSED,
         voted=overall.voted,
         seats=overall.seats,
@@ -114,16 +138,16 @@ def judge(
         settled=objections.settled,
         overruled=objections.overruled,
     )
-    verdict = _too_few(rules, counted, overall, lines)
-    verdict = verdict or _stopped(rules, counted, overall, leaders, objections.count)
+    verdict = _too_few(rules, base_verdict, overall, lines)
+    verdict = verdict or _stopped(rules, base_verdict, overall, leaders, objections.count)
     if verdict is None and elected is not None:
-        counted = replace(counted, preferred=elected.preferred)
-        verdict = _elected(counted, elected, blank=overall.voted == overall.count(ABSTAIN))
+        base_verdict = replace(base_verdict, preferred=elected.preferred)
+        verdict = _elected(base_verdict, elected, blank=overall.voted == overall.count(ABSTAIN))
     if verdict is None and method.traits.decides:
-        every = (*(line for line in lines if not line.withheld), *((together,) if together else ()))
-        verdict = _not_enough(rules, counted, overall, every, leaders)
-    verdict = verdict or _came_out(method, counted, overall, leaders)
-    winners = tuple(pick for pick, _ in verdict.answers[: verdict.winners])
+        visible_rows = (*(row for row in lines if not row.withheld), *((together,) if together else ()))
+        verdict = _not_enough(rules, base_verdict, overall, visible_rows, leaders)
+    verdict = verdict or _came_out(method, base_verdict, overall, leaders)
+    winners = tuple(choice for choice, _ in verdict.answers[: verdict.winners])
     if elected is not None and verdict.case is ResultReason.TIE:
         winners = elected.winners
     passed = verdict.case in _PASSING and overall.voted >= overall.turnout
@@ -142,51 +166,58 @@ _PASSING = (
 def _judge_each(
     rules: PollRules, overall: ResultRow, lines: tuple[ResultRow, ...], together: ResultRow | None
 ) -> PollResult:
-    """Decide an uncontested election: a ballot is a yes for each candidate whom it approves, and a no for the others.
+    """Decide an uncontested election by a separate yes/no vote on each candidate.
 
-    Abstentions count towards the quorum but not the majority (Robert's Rules, 12th edition, 44:1).
+    A ballot is a yes for each candidate whom it approves and a no for the others. Abstentions count towards
+    the quorum but not the majority (Robert's Rules, 12th edition, 44:1).
     """
     as_vote = replace(rules, method=VotingMethod.VOTE, confirms=False)
 
-    def judge_one(pick: str) -> PollResult:
-        def split(line: ResultRow) -> ResultRow:
-            yes, abstained = line.count(pick), line.count(ABSTAIN)
-            no = line.voted - line.uncounted - yes - abstained
-            return (
-                line if line.withheld else replace(line, counts=((YES, yes), (NO, no), (ABSTAIN, abstained)))
-            )
+    def determine_candidate(choice: str) -> PollResult:
+        def as_yes_no(row: ResultRow) -> ResultRow:
+            yes, abstained = row.count(choice), row.count(ABSTAIN)
+            no = row.voted - row.uncounted - yes - abstained
+            return row if row.withheld else replace(row, counts=((YES, yes), (NO, no), (ABSTAIN, abstained)))
 
         return judge(
-            as_vote, split(overall), tuple(map(split, lines)), together and split(together), Objections()
+            as_vote,
+            as_yes_no(overall),
+            tuple(map(as_yes_no, lines)),
+            together and as_yes_no(together),
+            Objections(),
         )
 
-    out = {NO, ABSTAIN, *(f"#{number}" for number in rules.withdrawn.split())}
-    counts = sorted((each for each in overall.counts if each[0] not in out), key=lambda each: -each[1])
-    verdict, approved = replace(judge_one("").verdict, yes=0, no=0), []
+    ignored = {NO, ABSTAIN, *(f"#{number}" for number in rules.withdrawn.split())}
+    counts = sorted(
+        (count for count in overall.counts if count[0] not in ignored), key=lambda count: -count[1]
+    )
+    verdict, approved = replace(determine_candidate("").verdict, yes=0, no=0), []
     if not verdict.no_result:
-        approved = [each for each in counts if judge_one(each[0]).verdict.case is ResultReason.PASSED]
-        answers = (*approved, *(each for each in counts if each not in approved))
+        approved = [
+            count for count in counts if determine_candidate(count[0]).verdict.case is ResultReason.PASSED
+        ]
+        answers = (*approved, *(count for count in counts if count not in approved))
         case = ResultReason.MOST_VOTES if approved else ResultReason.NONE_APPROVED
         verdict = replace(
             verdict, case=case, answers=answers, winners=len(approved), groups=(), missed=0, needed=0
         )
     passed = bool(approved) and overall.voted >= overall.turnout
     return PollResult(
-        rules.method, passed, tuple(pick for pick, _ in approved), verdict, overall, lines, together
+        rules.method, passed, tuple(choice for choice, _ in approved), verdict, overall, lines, together
     )
 
 
 def _leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
-    """What the thresholds are asked of: the side in favour, or the answers with the most votes."""
+    """List the choices that must meet the threshold: those in favour, or the options with the most votes."""
     if not method.has_options:
         return method.traits.favour
-    answers = [(choice, votes) for choice, votes in overall.counts if choice != ABSTAIN]
-    most = max((votes for _, votes in answers), default=0)
-    return tuple(choice for choice, votes in answers if votes == most)
+    option_counts = [(choice, votes) for choice, votes in overall.counts if choice != ABSTAIN]
+    max_votes = max((votes for _, votes in option_counts), default=0)
+    return tuple(choice for choice, votes in option_counts if votes == max_votes)
 
 
 def _tested(threshold: Threshold | None, line: ResultRow, favour: tuple[str, ...]) -> ResultRow:
-    """The line, with whether enough agreed. Nothing is asked of a stakeholder group in which nobody took a side."""
+    """Record in the row whether it meets the threshold. A stakeholder group that took no side is exempt."""
     if not threshold or not favour or line.withheld:
         return line
     base = line.base(threshold.of)
@@ -198,25 +229,30 @@ def _tested(threshold: Threshold | None, line: ResultRow, favour: tuple[str, ...
 def _too_few(
     rules: PollRules, counted: Verdict, overall: ResultRow, lines: Sequence[ResultRow]
 ) -> Verdict | None:
-    """Whether too few voted for any result. Silence of people who are away is no agreement."""
+    """Return a verdict if participation alone settles the poll, otherwise None.
+
+    Silence does not count as assent if everyone is absent.
+    """
     if not overall.voted and rules.unanswered:
         return replace(counted, case=ResultReason.AGREED)
     if not overall.voted and not (rules.assents and overall.available and not overall.turnout):
         return replace(counted, case=ResultReason.NOBODY_VOTED)
-    if (
-        overall.withheld and overall.turnout >= overall.quorum
-    ):  # Also as advice, it would tell who voted what.
+    # Even a non-binding result would reveal how individuals voted.
+    if overall.withheld and overall.turnout >= overall.quorum:
         return replace(counted, case=ResultReason.WITHHELD, needed=overall.turnout)
-    if not rules.method.traits.decides and overall.voted < overall.turnout:  # Nobody declares it alone.
+    # A facilitator cannot determine the outcome without the decision quorum.
+    if not rules.method.traits.decides and overall.voted < overall.turnout:
         return replace(counted, case=ResultReason.QUORUM, needed=overall.turnout)
     if overall.voted < overall.quorum:
         return replace(counted, case=ResultReason.QUORUM, needed=overall.quorum)
     if counted.abstained > rules.most_abstaining * overall.voted:
         return replace(counted, case=ResultReason.POSTPONED)
-    if small := tuple(line.stakeholder or "" for line in lines if line.voted < line.quorum):
-        return replace(counted, case=ResultReason.GROUP_QUORUM, groups=small, missed=len(small))
-    groups = [line for line in lines if line.stakeholder and (line.available or line.voted)]
-    voted, needed = sum(line.voted > 0 for line in groups), min(rules.groups, len(groups))
+    if inquorate_groups := tuple(row.stakeholder or "" for row in lines if row.voted < row.quorum):
+        return replace(
+            counted, case=ResultReason.GROUP_QUORUM, groups=inquorate_groups, missed=len(inquorate_groups)
+        )
+    groups = [row for row in lines if row.stakeholder and (row.available or row.voted)]
+    voted, needed = sum(row.voted > 0 for row in groups), min(rules.groups, len(groups))
     if voted < needed:
         return replace(counted, case=ResultReason.TOO_FEW_GROUPS, voted_groups=voted, needed=needed)
     return None
@@ -225,15 +261,15 @@ def _too_few(
 def _stopped(
     rules: PollRules, counted: Verdict, overall: ResultRow, leaders: tuple[str, ...], objections: int
 ) -> Verdict | None:
-    """Whether single votes stop it, or several answers share the lead."""
-    stops = rules.method.traits.stops
-    if OBJECT in stops:
+    """Return a verdict if an objection or veto blocks the poll, or several options tie for the lead."""
+    blocking_choices = rules.method.traits.stops
+    if OBJECT in blocking_choices:
         return replace(counted, case=ResultReason.OBJECTED, objections=objections) if objections else None
-    if blocking := overall.votes(stops):
-        return replace(counted, case=ResultReason.BLOCKED, objections=blocking)
-    chosen = rules.method in (VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.SCORE)
-    if chosen and len(leaders) > 1:
-        answers = tuple((pick, overall.count(pick)) for pick in leaders)
+    if blocking_votes := overall.votes(blocking_choices):
+        return replace(counted, case=ResultReason.BLOCKED, objections=blocking_votes)
+    can_tie = rules.method in (VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.SCORE)
+    if can_tie and len(leaders) > 1:
+        answers = tuple((choice, overall.count(choice)) for choice in leaders)
         return replace(counted, case=ResultReason.TIE, answers=answers)
     return None
 
@@ -263,16 +299,16 @@ def _not_enough(
     lines: Sequence[ResultRow],
     leaders: tuple[str, ...],
 ) -> Verdict | None:
-    """Whether too few agreed, in a stakeholder group or in all."""
+    """Return a verdict if support is insufficient, overall or in a stakeholder group, otherwise None."""
     if rules.method is VotingMethod.HOUSES:
-        houses = [line for line in lines if line.stakeholder and line.seats]
-        short = lacking(rules.houses, houses) if houses else ()
-        if houses and not short:
+        houses = [row for row in lines if row.stakeholder and row.seats]
+        failing_houses = lacking(rules.houses, houses) if houses else ()
+        if houses and not failing_houses:
             return None
-        return _groups_against(counted, short, len(houses))
-    if against := [line for line in lines if line.enough is False]:
-        asked = sum(line.enough is not None for line in lines)
-        return _groups_against(counted, against, asked, by_majority=rules.group_threshold == MAJORITY)
+        return _groups_against(counted, failing_houses, len(houses))
+    if against := [row for row in lines if row.enough is False]:
+        tested_groups = sum(row.enough is not None for row in lines)
+        return _groups_against(counted, against, tested_groups, by_majority=rules.group_threshold == MAJORITY)
     votes, threshold = overall.votes(leaders), rules.threshold
     silent = overall.available - overall.voted if rules.assents else 0
     needed = rules.least if votes + silent < rules.least else 0
@@ -284,28 +320,24 @@ def _not_enough(
         )
     if needed:
         return replace(counted, case=ResultReason.THRESHOLD, needed=needed)
-    too_many = overall.votes(rules.method.traits.against) > rules.most_against * overall.base(
-        ThresholdBase.VOTING
-    )
-    too_many = too_many or 0 < rules.most_opposed < overall.votes(rules.method.traits.against)
-    nobody = rules.method is VotingMethod.FIST and not votes
-    return (
-        replace(counted, case=ResultReason.MINORITY)
-        if overall.enough is False or too_many or nobody
-        else None
-    )
+    opposed = overall.votes(rules.method.traits.against)
+    exceeds_share = opposed > rules.most_against * overall.base(ThresholdBase.VOTING)
+    exceeds_number = 0 < rules.most_opposed < opposed
+    has_no_support = rules.method is VotingMethod.FIST and not votes
+    if overall.enough is False or exceeds_share or exceeds_number or has_no_support:
+        return replace(counted, case=ResultReason.MINORITY)
+    return None
 
 
 def _groups_against(
     counted: Verdict, against: Sequence[ResultRow], asked: int, *, by_majority: bool = False
 ) -> Verdict:
-    names = tuple(line.stakeholder for line in against if line.stakeholder)
-    missed = len(against)
+    names = tuple(row.stakeholder for row in against if row.stakeholder)
     return replace(
         counted,
         case=ResultReason.GROUPS_AGAINST,
         groups=names,
-        missed=missed,
+        missed=len(against),
         asked=asked,
         by_majority=by_majority,
     )
@@ -323,6 +355,6 @@ def _came_out(
 
 
 def _most_first(overall: ResultRow, leaders: tuple[str, ...]) -> tuple[tuple[str, int | None], ...]:
-    """The answers by their votes or points. Of equal ones the leader comes first, then the lower number."""
+    """Sort the options by votes or points, descending. Ties list the leader first, then the lower number."""
     counts = [(choice, number) for choice, number in overall.counts if choice != ABSTAIN]
     return tuple(sorted(counts, key=lambda count: (-count[1], count[0] not in leaders)))

@@ -1,7 +1,7 @@
-"""Ties in which a poll ended, and what comes out once a public draw breaks them (RFC 3797).
+"""Breaking a tied poll by a publicly verifiable random draw (RFC 3797).
 
-Of a ranking all options are drawn, as in `convenor count`, and the ranking is counted again. Otherwise only those
-that tie are drawn.
+In a ranked poll the draw orders all options, as in `convenor count`, and the ballots are recounted. In
+other polls only the tied options are drawn.
 """
 
 from __future__ import annotations
@@ -18,26 +18,32 @@ from commands.polls.rules.results import Objections, PollResult
 from commands.polls.rules.verdict import ResultReason
 
 Rankings = tuple[tuple[str, int], ...]
-"""The rankings that count, and how often each was cast."""
+"""Each counted ranking as a stored choice, with its number of ballots."""
 
 
 def to_declare(rules: PollRules, result: PollResult) -> bool:
-    """Whether a person declares the outcome: where votes only inform, and of a tie where the rules give somebody a
-    casting vote (Debian constitution, A.5.8)."""
-    case = result.verdict.case
-    return case is ResultReason.TO_DECLARE or (
-        case is ResultReason.TIE and rules.counting is TallyMethod.DEBIAN
+    """Return whether a person must determine the outcome.
+
+    This applies where the votes only inform a facilitator, and to a tie that is broken by a casting vote
+    (Debian Constitution, section A.5.8).
+    """
+    reason = result.verdict.case
+    return reason is ResultReason.TO_DECLARE or (
+        reason is ResultReason.TIE and rules.counting is TallyMethod.DEBIAN
     )
 
 
 def to_draw(rules: PollRules, options: Sequence[str], result: PollResult) -> tuple[str, ...]:
-    """What is drawn, in the order of the options. Empty where breaking a tie could not make the poll pass."""
-    tied = [pick for pick, votes in result.verdict.answers if votes != 0]
+    """List the option keys that take part in a tie-breaking draw, in ballot order.
+
+    The list is empty if there is no tie, a casting vote applies, or no draw could make the poll pass.
+    """
+    tied = [option_key for option_key, votes in result.verdict.answers if votes != 0]
     if result.verdict.case is not ResultReason.TIE or not tied or to_declare(rules, result):
         return ()
     if rules.method is VotingMethod.RANKED:
-        return tuple(pick for pick in numbered(options) if pick != ABSTAIN)
-    if any(after_draw(rules, options, result, (), (pick,)).passed for pick in tied):
+        return tuple(option_key for option_key in numbered(options) if option_key != ABSTAIN)
+    if any(after_draw(rules, options, result, (), (option_key,)).passed for option_key in tied):
         return tuple(sorted(tied, key=get_option_number))
     return ()
 
@@ -45,20 +51,26 @@ def to_draw(rules: PollRules, options: Sequence[str], result: PollResult) -> tup
 def after_draw(
     rules: PollRules, options: Sequence[str], result: PollResult, ballots: Rankings, taken: Sequence[str]
 ) -> PollResult:
-    """The result with its tie broken. `taken` is the order of the draw."""
-    elected, winner = None, ""
+    """Return the result with its tie broken. `draw_order` lists the option keys as they were drawn."""
+    election_result, winner = None, ""
     if rules.method is VotingMethod.RANKED:
-        drawn = [get_option_number(pick) - 1 for pick in taken]
-        elected = elect(rules, options, result.overall.seats, ballots, drawn)
+        drawn = [get_option_number(option_key) - 1 for option_key in taken]
+        election_result = elect(rules, options, result.overall.seats, ballots, drawn)
     else:
-        tied = {pick for pick, _ in result.verdict.answers}
-        winner = next(pick for pick in taken if pick in tied)
-    again = judge(
-        rules, result.overall, result.lines, result.merged, Objections(), elected=elected, taken=winner
+        tied = {option_key for option_key, _ in result.verdict.answers}
+        winner = next(option_key for option_key in taken if option_key in tied)
+    recounted = judge(
+        rules,
+        result.overall,
+        result.lines,
+        result.merged,
+        Objections(),
+        elected=election_result,
+        taken=winner,
     )
     return replace(
-        again,
+        recounted,
         published=result.published,
         pairwise=result.pairwise,
-        verdict=replace(again.verdict, drawn=True),
+        verdict=replace(recounted.verdict, drawn=True),
     )

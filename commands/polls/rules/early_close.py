@@ -1,4 +1,4 @@
-"""Whether the missing votes can still change what comes out."""
+"""Detection of polls that can close early because the outstanding votes cannot change the result."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ from commands.polls.rules.quorum import Apart
 from commands.polls.rules.results import BallotCount, PollResult
 
 _METHODS: Final = (VotingMethod.VOTE, VotingMethod.CHOICE)
-"""By consent an objection can always come, and where several answers are given, no single vote is the worst case."""
+"""Consent methods are excluded because an objection is always possible, and methods with several selections
+because no single ballot is the worst case.
+"""
 
 
 def is_certain(
@@ -23,7 +25,10 @@ def is_certain(
     counts: Sequence[BallotCount],
     apart: Apart,
 ) -> bool:
-    """Whether it comes out alike with the votes that there are, and if everybody else gave any one answer."""
+    """Return whether the result would be the same if all remaining voters made any one choice.
+
+    Always false for secret polls, polls with an affiliation cap, and methods other than vote and choice.
+    """
     if rules.method not in _METHODS or rules.secret or rules.cap:
         return False
     missing = [
@@ -33,16 +38,12 @@ def is_certain(
         )
         for size in roll
     ]
-    now = _what(tally(rules, options, roll, counts, apart=apart))
-    return all(
-        _what(
-            tally(
-                rules, options, roll, [*counts, *(BallotCount(name, answer, n) for name, n in missing if n)]
-            )
-        )
-        == now
-        for answer in list_choices(rules, options)
-    )
+    current = _what(tally(rules, options, roll, counts, apart=apart))
+    for choice in list_choices(rules, options):
+        remaining = [BallotCount(stakeholder, choice, number) for stakeholder, number in missing if number]
+        if _what(tally(rules, options, roll, [*counts, *remaining])) != current:
+            return False
+    return True
 
 
 def _what(result: PollResult) -> tuple[bool, tuple[str, ...], bool]:

@@ -1,4 +1,7 @@
-"""Answers that people write in an e-mail. Nobody can ask back at once there, so only what is certain is a vote."""
+"""Parsing of votes in email replies.
+
+The sender cannot be asked to clarify at once, so only an unambiguous reply counts as a vote.
+"""
 
 from __future__ import annotations
 
@@ -26,75 +29,78 @@ _WORDS: Final[Mapping[str, EnglishWords]] = {
     AGREE: keyword_set("agree, i agree, agreed, yes, +1"),
     ASIDE: keyword_set("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
 }
-"""Fewer than people can type in a chat: "ok" may also mean that the e-mail has arrived."""
+"""Deliberately narrow, because "ok" may only acknowledge the email."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
 _SALUTATION: Final = r"(?:{dear}|{hello}|good (?:morning|afternoon|evening))\b.{0,40}?[,.!:\n，！：،]\s*"
 _STOP: Final = r"[,.!，。！،]"
-"""Behind it, a line may go on with the answer once more, or with a greeting."""
+"""Punctuation after which the line may repeat the choice or add a sign-off."""
 _RESERVED: Final = (
     r"\?|\b(?:{but}|{if}|unless|{except}|{provided}|providing|{however}|although|though|{only}|condition|conditions"
     r"|subject to|{as long as}|once|{until}|{rather}|instead|maybe|perhaps|probably|later)\b"
 )
-"""Words that take back a part of what was said."""
+"""Words that qualify a vote or make it conditional."""
 _DENIED: Final = r"\b(?:{no}|{not}|{never}|object|objection|{yes}|{abstain})\b|n't\b"
 _GREETING: Final = (
     r"\b(?:(?:with )?(?:kind |best |warm |many )?(?:{regards}|wishes|greetings|{thanks})|best"
     r"|sincerely|{sent from}|get outlook)\b"
 )
 _SHORT: Final = 7
-"""Words in a greeting, or letters in a script where words have no blanks between them."""
+"""The limit in words, or in characters for scripts that do not separate words with spaces."""
 _NAME: Final = 3
-"""Words in a name."""
 
 
 def written_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
-    """What can be answered by e-mail. Empty where that takes the page: for elections, and where several are chosen."""
+    """List the choices that can be cast in an email reply.
+
+    The list is empty for methods that need the voting page, such as elections and multiple selections.
+    """
     if rules.method not in _ASKED:
         return ()
     return tuple(choice for choice in list_choices(rules, options) if choice != OBJECT)
 
 
 def read_written(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str] | None:
-    """The choice in the first line, and the reason behind it. Greetings may stand before and after it. None: it is not
-    certain that this is a vote."""
+    """Parse an email reply into a stored choice and the reason that follows it on the first line.
+
+    A salutation, sign-off and signature are allowed. Return None unless the reply is unambiguously a vote.
+    """
     text = text.strip()
     if (salutation := compile_localized(_SALUTATION).match(text)) and not _takes_back(salutation[0]):
         text = text[salutation.end() :]
-    line, _, more = text.partition("\n")
+    line, _, remainder = text.partition("\n")
     answer, reason = line, ""
     if because := compile_localized(_BECAUSE).search(line):
         answer, reason = line[: because.start()], line[because.end() :]
-    said = [
+    clauses = [
         part
-        for each in compile_localized(_STOP).split(answer)
-        if (part := each.strip(" *_;:").rstrip(" –—-"))
+        for clause in compile_localized(_STOP).split(answer)
+        if (part := clause.strip(" *_;:").rstrip(" –—-"))
     ]
-    closing = next(
-        (place for place, part in enumerate(said) if compile_localized(_GREETING).match(fold(part))),
-        len(said),
+    sign_off_index = next(
+        (index for index, part in enumerate(clauses) if compile_localized(_GREETING).match(fold(part))),
+        len(clauses),
     )
-    found = [
+    matches = [
         choice
         for choice in written_choices(rules, options)
-        if closing and all(_says(choice, fold(part)) for part in said[:closing])
+        if sign_off_index and all(_says(choice, fold(part)) for part in clauses[:sign_off_index])
     ]
     if (
-        len(found) != 1
+        len(matches) != 1
         or compile_localized(_RESERVED).search(fold(reason))
-        or not all(map(_only_signs, said[closing:]))
-        or not all(map(_only_greets, more.splitlines()))
+        or not all(map(_only_signs, clauses[sign_off_index:]))
+        or not all(map(_only_greets, remainder.splitlines()))
     ):
         return None
-    return found[0], reason.strip()
+    return matches[0], reason.strip()
 
 
 def _takes_back(words: str) -> bool:
-    return any(compile_localized(each).search(fold(words)) for each in (_RESERVED, _DENIED))
+    return any(compile_localized(pattern).search(fold(words)) for pattern in (_RESERVED, _DENIED))
 
 
 def _only_signs(words: str) -> bool:
-    """Whether these words, in the line of the answer, are a greeting or a name. There, people also go on: "Yes, thanks,
-    will read it"."""
+    """Return whether a clause after the choice is only a sign-off or a name, unlike "will read it"."""
     others = compile_localized(rf"{_GREETING}|\b(?:and|all)\b").sub("", words).split()
     return _only_greets(words) and len(others) <= _NAME and not any(word[0].islower() for word in others)
 
@@ -106,12 +112,15 @@ def _says(choice: str, said: str) -> bool:
 
 
 def _only_greets(line: str) -> bool:
-    """Whether a line below the answer leaves it as it is: a greeting, a name, an address. Names begin with large
-    letters, and sentences go on in small ones. Where a script has neither, a line has to be short."""
-    plain, words = fold(line), line.split()
+    """Return whether a line below the vote is only a sign-off, a name or an address.
+
+    Names are capitalised, whereas most words of a sentence are not. In a script without case, the line must
+    be short.
+    """
+    normalized, words = fold(line), line.split()
     if _takes_back(line):
         return False
-    if len(words) <= 1 or (len(words) <= _SHORT and compile_localized(_GREETING).search(plain)):
+    if len(words) <= 1 or (len(words) <= _SHORT and compile_localized(_GREETING).search(normalized)):
         return sum(letter.isalpha() and letter.lower() == letter.upper() for letter in line) <= _SHORT
-    in_small = sum(word[:1].isalpha() and not word[:1].isupper() for word in words)
-    return in_small * 2 < len(words)
+    lowercase_words = sum(word[:1].isalpha() and not word[:1].isupper() for word in words)
+    return lowercase_words * 2 < len(words)

@@ -1,4 +1,4 @@
-"""Grades: the average of the points that a part got, in all and from each stakeholder group or region."""
+"""Average scores of the items in a scored multipart poll, overall or by stakeholder group or region."""
 
 from __future__ import annotations
 
@@ -10,18 +10,18 @@ from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.scores import parse_scores
 
 ONE = ("it",)
-"""The single answer of a part: points are for the part itself."""
+"""The option list of a scored item. It has one placeholder, because the score applies to the item itself."""
 INTEREST = "interest"
-"""Given in place of points by somebody who has an interest. They do not grade that part."""
+"""The input with which a voter declares an interest in an item instead of scoring it."""
 BEST = 3
-"""Parts that are named first."""
+"""The number of top-scoring items that a result names."""
 FEW = 5
-"""Where so many or more graded, their average tells nobody's grade."""
+"""The fewest scores whose average does not reveal an individual score."""
 
 
 @frozen
 class Grade:
-    """`points` from so many `people`. Who abstained is none of them."""
+    """The sum of the points given to an item and the number of voters who scored it, excluding abstentions."""
 
     points: int = 0
     people: int = 0
@@ -31,6 +31,7 @@ class Grade:
 
     @property
     def average(self) -> Fraction:
+        """The mean score, or 0 if nobody scored the item."""
         return Fraction(self.points, self.people) if self.people else Fraction(0)
 
     def __str__(self) -> str:
@@ -38,13 +39,13 @@ class Grade:
 
 
 def grade(choice: str, people: int = 1) -> Grade:
-    """What so many equal votes add."""
+    """Return the score total of a number of voters who all cast the same stored choice."""
     if choice == ABSTAIN:
         return Grade()
     return Grade(people * parse_scores(VotingMethod.SCORE, choice).get("#1", 0), people)
 
 
 def best(grades: Mapping[str, Grade]) -> list[str]:
-    """Those with the highest averages, the first first."""
-    known: Iterable[str] = (name for name in grades if grades[name].people)
-    return sorted(known, key=lambda name: -grades[name].average)[:BEST]
+    """List the keys of the items with the highest average scores, best first, up to `MAX_TOP_ITEMS`."""
+    scored: Iterable[str] = (name for name in grades if grades[name].people)
+    return sorted(scored, key=lambda name: -grades[name].average)[:BEST]

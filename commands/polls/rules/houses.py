@@ -1,8 +1,9 @@
-"""Houses: a vote that several houses must carry. Each stakeholder group is a house.
+"""Voting by houses, as in the bicameral GNSO Council. Each stakeholder group is a house.
 
-A motion has one or more ways to be carried, such as "two thirds of each, or three quarters of one and a majority of the
-other". A house is measured by all its seats, unless a way says otherwise. So abstaining and staying away both count as
-not in favour (GNSO Operating Procedures 4.5).
+A motion is carried if it meets any of several alternative thresholds, such as "two thirds of each house, or
+three quarters of one and a majority of the other" (ICANN Bylaws, section 11.3(i)). By default a threshold
+is a share of all the seats in a house, so abstentions and absences count as not in favour (GNSO Operating
+Procedures, section 4.5).
 """
 
 from __future__ import annotations
@@ -19,52 +20,61 @@ _MOST_WAYS: Final = 8
 
 
 class House(Protocol):
-    """The votes of one house."""
+    """The size of one house and the votes cast in it."""
 
     @property
-    def seats(self) -> int: ...
-    def count(self, choice: str) -> int: ...
+    def seats(self) -> int:
+        """The number of voting seats."""
+
+    def count(self, choice: str) -> int:
+        """Return the number of votes for `yes`, `no` or `abstain`."""
 
 
-AnyHouse = TypeVar("AnyHouse", bound=House)
+HouseVotesT = TypeVar("HouseVotesT", bound=House)
 
 
 @frozen
 class HouseWay:
-    """One way to carry a motion: one house meets `one`, and each of the others meets `others`, if that is asked."""
+    """One way to carry a motion: a threshold for any one house, and optionally another for all the others."""
 
     one: Threshold
     others: Threshold | None
 
     @property
     def each(self) -> bool:
-        """Whether all houses have to meet the same."""
+        """Whether every house must meet the same threshold."""
         return self.one == self.others
 
     def demands(self, count: int) -> Iterator[tuple[Threshold | None, ...]]:
-        """What so many houses have to meet, for each house that could be the one."""
-        for one in range(1 if self.each else count):
-            yield tuple(self.one if house == one else self.others for house in range(count))
+        """Yield the threshold of each house, once for each house that could be the one to meet `one_house`."""
+        for leading in range(1 if self.each else count):
+            yield tuple(self.one if house == leading else self.others for house in range(count))
 
     def __str__(self) -> str:
-        """What `read_ways` reads back."""
+        """Return the canonical form, which `parse_house_thresholds` accepts."""
         if self.each:
             return f"{self.one} each"
         return f"{self.one} and {self.others}" if self.others else f"{self.one} one"
 
 
 Ways = tuple[HouseWay, ...]
+"""Alternative thresholds, any of which carries a motion."""
 MAJORITIES: Final[Ways] = (HouseWay(*[Threshold.parse(">1/2", ThresholdBase.ROLL)] * 2),)
-"""More than half of the seats of each house."""
+"""More than half of the seats of each house, the GNSO Council's default (ICANN Bylaws, section 11.3(i))."""
 
 
-def lacking(ways: Ways, houses: Sequence[AnyHouse]) -> tuple[AnyHouse, ...]:
-    """The houses in which too few said yes, by the way that lacks the fewest. Empty where the motion is carried."""
-    every = (_unmet(thresholds, houses) for way in ways for thresholds in way.demands(len(houses)))
-    return min(every, key=len)
+def lacking(ways: Ways, houses: Sequence[HouseVotesT]) -> tuple[HouseVotesT, ...]:
+    """List the houses with too few votes in favour, under the alternative that the fewest houses fail.
+
+    The list is empty if the motion is carried.
+    """
+    failures = (
+        _unmet(thresholds, houses) for alternative in ways for thresholds in alternative.demands(len(houses))
+    )
+    return min(failures, key=len)
 
 
-def _unmet(thresholds: Sequence[Threshold | None], houses: Sequence[AnyHouse]) -> tuple[AnyHouse, ...]:
+def _unmet(thresholds: Sequence[Threshold | None], houses: Sequence[HouseVotesT]) -> tuple[HouseVotesT, ...]:
     return tuple(
         house
         for threshold, house in zip(thresholds, houses, strict=True)
@@ -79,8 +89,13 @@ def _base(house: House, of: ThresholdBase) -> int:
 
 
 def read_ways(typed: str) -> Ways:
-    """Reads `2/3 each | 3/4 and 1/2` or `>1/3 each or >2/3 one`. Without a word, each house is meant. Raises
-    `BadFraction`."""
+    """Parse alternatives such as `2/3 each | 3/4 and 1/2` or `>1/3 each or >2/3 one`.
+
+    A bare threshold applies to each house.
+
+    Raises:
+        InvalidFractionError: A threshold is invalid, or there are no alternatives or too many.
+    """
     parts = [part.strip() for part in re.split(r"\||\bor\b", typed.casefold()) if part.strip()]
     if not 0 < len(parts) <= _MOST_WAYS:
         raise BadFraction(typed, FractionFault.SYNTAX)
@@ -90,11 +105,11 @@ def read_ways(typed: str) -> Ways:
 def _way(typed: str) -> HouseWay:
     if typed.endswith(" one"):
         return HouseWay(Threshold.parse(typed.removesuffix(" one"), ThresholdBase.ROLL), None)
-    first, several, second = typed.removesuffix(" each").partition(" and ")
-    one = Threshold.parse(first, ThresholdBase.ROLL)
-    return HouseWay(one, Threshold.parse(second, ThresholdBase.ROLL) if several else one)
+    first, separator, second = typed.removesuffix(" each").partition(" and ")
+    threshold = Threshold.parse(first, ThresholdBase.ROLL)
+    return HouseWay(threshold, Threshold.parse(second, ThresholdBase.ROLL) if separator else threshold)
 
 
 def written_ways(ways: Ways) -> str:
-    """What `read_ways` reads."""
+    """Format alternative thresholds in the form that `parse_house_thresholds` accepts."""
     return " | ".join(map(str, ways))

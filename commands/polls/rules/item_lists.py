@@ -1,5 +1,7 @@
-"""A text in parts: how it is read from a list, from whole paragraphs or from a pasted table, and how people name some
-of its parts: `2, 5, 12 to 15`."""
+"""Parsing of a multipart poll's items, and of references to them such as `2, 5, 12 to 15`.
+
+Items can be entered as a list, as paragraphs or as a pasted table.
+"""
 
 from __future__ import annotations
 
@@ -14,33 +16,39 @@ from bot.models.arguments import split_list
 from bot.parse.lists import parse_list
 
 MOST: Final = 100
-"""Parts of one text."""
-LONGEST_TITLE, LONGEST_TEXT = 200, 4000
-"""Characters. What a title has no room for stands in the text."""
+"""The most items in one multipart poll."""
+LONGEST_TITLE: Final = 200
+"""In characters. A longer title is truncated and kept in full in the item's text."""
+LONGEST_TEXT: Final = 4000
+"""In characters."""
 
 _NUMBER: Final = r"[0-9]{1,3}(?:\.[0-9]{1,3}){0,3}"
 _BULLET: Final = re.compile(r"^[-*•–]\s+")
 _CERTAIN: Final = re.compile(
     rf"(?:[^\W\d]+\.?\s+|#|§\s*)?({_NUMBER})(?:\s*[.):](?!\d)|\s+[-–—](?=\s)|$)\s*(.*)", re.DOTALL
 )
-"""`5. Access`, `Recommendation 5: Access`, `5 – Access`, `AgendaItem 5`."""
+"""`5. Access`, `Recommendation 5: Access`, `5 – Access`, `Topic 5`."""
 _DOTTED: Final = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){1,3})\s+(.+)", re.DOTALL)
 """`35.2 Access`."""
 _BARE: Final = re.compile(rf"({_NUMBER})\s+(.+)", re.DOTALL)
-"""`5 Access`, and `2 chairs`: it depends on the others."""
+"""`5 Access`, but also `2 chairs`, so the other entries decide whether it is an item number."""
 _RULE: Final = re.compile(r"[\s|:+=-]*")
-"""The line below the head of a table."""
+"""The separator line below a table's header."""
 
 
 @frozen
 class PartText:
+    """The number, title and body of one item in a multipart poll."""
+
     number: str
-    """As the text has it: "35.2"."""
+    """The number as written in the source text, such as "35.2"."""
     title: str
     text: str = ""
 
 
 class PartsFault(StrEnum):
+    """The reason why a list of items is invalid."""
+
     FEW = "few"
     MANY = "many"
     TWICE = "twice"
@@ -48,7 +56,7 @@ class PartsFault(StrEnum):
 
 
 class BadParts(ValueError):
-    """`about`: the number of the part, or how many there are."""
+    """An invalid list of items. `detail` is the offending item's number, or the number of items."""
 
     def __init__(self, fault: PartsFault, about: str) -> None:
         super().__init__(fault, about)
@@ -56,31 +64,34 @@ class BadParts(ValueError):
 
 
 def read_parts(typed: str) -> tuple[PartText, ...]:
-    """The parts, each with its own number, or else 1, 2, 3. Raises BadParts."""
-    parts = _numbered([item for item in _items(typed) if item.strip()])
-    if not 1 < len(parts) <= MOST:
-        raise BadParts(PartsFault.MANY if parts[1:] else PartsFault.FEW, str(len(parts)))
-    number, times = Counter(part.number for part in parts).most_common(1)[0]
-    if times > 1:
+    """Parse a list, paragraphs or a table into items, keeping their numbers or numbering them from 1.
+
+    Raises:
+        InvalidItemListError: There are too few or too many items, a number repeats, or an item is too long.
+    """
+    items = _numbered([entry for entry in _items(typed) if entry.strip()])
+    if not 1 < len(items) <= MOST:
+        raise BadParts(PartsFault.MANY if items[1:] else PartsFault.FEW, str(len(items)))
+    number, occurrences = Counter(item.number for item in items).most_common(1)[0]
+    if occurrences > 1:
         raise BadParts(PartsFault.TWICE, number)
-    if long := next((part for part in parts if len(part.text) > LONGEST_TEXT), None):
-        raise BadParts(PartsFault.LONG, long.number)
-    return parts
+    if oversized := next((item for item in items if len(item.text) > LONGEST_TEXT), None):
+        raise BadParts(PartsFault.LONG, oversized.number)
+    return items
 
 
 def _items(typed: str) -> Sequence[str]:
-    """What may be a part: a row of a table, a paragraph, a line, or an item of a list in one line."""
+    """Split the text into table rows, paragraphs, lines or the entries of a one-line list."""
     lines = [line.strip() for line in typed.strip().splitlines()]
     if len(lines) < 2:
-        return split_list(typed) if "|" in typed else parse_list(typed)  # Bars keep their numbers.
+        return split_list(typed) if "|" in typed else parse_list(typed)  # Splitting at `|` keeps the numbers.
     if all("\t" in line or line.startswith("|") for line in lines if line):
         return _rows([line for line in lines if not _RULE.fullmatch(line)])
     return re.split(r"\n\s*\n", "\n".join(lines)) if "" in lines else lines
 
 
 def _rows(lines: Sequence[str]) -> Sequence[str]:
-    """The rows of a pasted table, without its head. The number and the title come first, and below them the other
-    cells."""
+    """Convert each table row, except the header, to its number and title with the other cells on later lines."""
     rows = [[cell.strip() for cell in re.split(r"\t|\|", line.strip("|"))] for line in lines]
     numbered = [bool(re.fullmatch(_NUMBER, row[0].rstrip("."))) for row in rows]
     if len(rows) > 1 and not numbered[0] and all(numbered[1:]):
@@ -92,21 +103,23 @@ def _rows(lines: Sequence[str]) -> Sequence[str]:
 
 
 def _numbered(items: Sequence[str]) -> tuple[PartText, ...]:
-    """Where the first one has a number, what has none goes on with the part above it."""
-    found = [_CERTAIN.fullmatch(item) or _DOTTED.fullmatch(item) for item in items]
-    if not found or found[0] is None:
-        found = [_BARE.fullmatch(item) for item in items]
-        numbers = [_order(match[1]) for match in found if match]
+    """Assign item numbers. If the first entry is numbered, an unnumbered entry continues the previous item."""
+    matches = [_CERTAIN.fullmatch(item) or _DOTTED.fullmatch(item) for item in items]
+    if not matches or matches[0] is None:
+        matches = [_BARE.fullmatch(item) for item in items]
+        numbers = [_order(match[1]) for match in matches if match]
         if len(numbers) < len(items) or numbers != sorted(numbers):  # `3 chairs, 2 tables`
-            return tuple(part_from(str(place), _BULLET.sub("", item)) for place, item in enumerate(items, 1))
+            return tuple(
+                part_from(str(position), _BULLET.sub("", item)) for position, item in enumerate(items, 1)
+            )
     texts: list[tuple[str, str]] = []
-    for item, match in zip(items, found, strict=True):
+    for item, match in zip(items, matches, strict=True):
         if match:
             texts.append((".".join(map(str, _order(match[1]))), match[2] or item))
         else:
             number, above = texts.pop()
             texts.append((number, f"{above}\n{item}"))
-    return tuple(part_from(*each) for each in texts)
+    return tuple(part_from(*entry) for entry in texts)
 
 
 def _order(number: str) -> tuple[int, ...]:
@@ -114,13 +127,14 @@ def _order(number: str) -> tuple[int, ...]:
 
 
 def part_from(number: str, item: str) -> PartText:
+    """Build an item whose title is the first line of `content`, truncated if necessary."""
     title, _, text = item.strip().partition("\n")
     if len(title) > LONGEST_TITLE:
         title, text = f"{title[: LONGEST_TITLE - 1].rstrip()}…", item.strip()
     return PartText(number, title.strip(), text.strip())
 
 
-# Some of them
+# References to items
 
 OTHERS: Final = frozenset(
     (
@@ -138,7 +152,7 @@ OTHERS: Final = frozenset(
 
 
 def means_others(typed: str) -> bool:
-    """Whether it means all parts that are named nowhere else. So does nothing."""
+    """Return whether the text is blank or, like "all others", refers to every item not named elsewhere."""
     return not typed.strip() or typed.strip().casefold() in OTHERS
 
 
@@ -146,15 +160,19 @@ _RANGE: Final = re.compile(rf"({_NUMBER})(?:\s*(?:to|-|–|—|\.\.|through|à|a
 
 
 class UnknownPart(ValueError):
-    """`args[0]` is what names no part."""
+    """A reference to an item that does not exist. `args[0]` is the offending text."""
 
 
 def read_numbers(typed: str, known: Sequence[str]) -> tuple[str, ...]:
-    """`2, 5, 12 to 15` and `5 and 7`, in the order of the text. Raises UnknownPart."""
-    named: set[str] = set()
-    rest = re.sub(r"(?i)\bp-[0-9]+\.", "", typed)
+    """Parse references such as `2, 5, 12 to 15` or `5 and 7` into item numbers, in the poll's order.
+
+    Raises:
+        UnknownItemError: A reference is not in `item_numbers`, or a range runs backwards.
+    """
+    selected: set[str] = set()
+    cleaned = re.sub(r"(?i)\bp-[0-9]+\.", "", typed)
     for item in filter(
-        None, (each.strip(" .") for each in re.split(r"[,;|\n&]|\band\b|\bet\b|\by\b|\be\b", rest))
+        None, (piece.strip(" .") for piece in re.split(r"[,;|\n&]|\band\b|\bet\b|\by\b|\be\b", cleaned))
     ):
         for word in [item] if _RANGE.fullmatch(item) else item.split():  # `2 5 7`
             match = _RANGE.fullmatch(word)
@@ -164,12 +182,12 @@ def read_numbers(typed: str, known: Sequence[str]) -> tuple[str, ...]:
             first, last = known.index(ends[0]), known.index(ends[-1])
             if last < first:
                 raise UnknownPart(word)
-            named.update(known[first : last + 1])
-    return tuple(number for number in known if number in named)
+            selected.update(known[first : last + 1])
+    return tuple(number for number in known if number in selected)
 
 
 def write_numbers(numbers: Sequence[str], known: Sequence[str]) -> tuple[str, ...]:
-    """The same, as short as it can be read: ("2", "5", "12–15")."""
+    """Abbreviate runs of three or more consecutive item numbers as ranges: ("2", "5", "12–15")."""
     runs: list[list[str]] = []
     for number in numbers:
         if runs and known.index(runs[-1][-1]) + 1 == known.index(number):
@@ -180,33 +198,43 @@ def write_numbers(numbers: Sequence[str], known: Sequence[str]) -> tuple[str, ..
 
 
 def read_by_number(typed: str, known: Sequence[str], meant: Callable[[str], str]) -> Mapping[str, str]:
-    """What is said of each part: `yes 1 to 4, no 5`, `1, 2 yes`, `5=no`, `no=5, 7 | yes=1`. `meant` reads one answer,
-    and raises ValueError. So does this for a text that says something else. Raises UnknownPart."""
-    said: dict[str, str] = {}
-    answer, waiting = "", list[str]()
-    for item in filter(None, map(str.strip, re.split(r"[,;|\n]", typed))):
-        left, sign, right = _parted(item)
-        if not sign and _RANGE.fullmatch(item):  # It goes on: `no 5, 7`, or waits: `1, 2 yes`.
-            said |= dict.fromkeys(read_numbers(item, known), answer) if answer else {}
-            waiting += [] if answer else [item]
-        elif not sign:
-            raise ValueError(item)
+    """Parse text such as `yes 1 to 4, no 5`, `1, 2 yes` or `no=5, 7 | yes=1` into a choice per item number.
+
+    `parse_choice` converts a single choice and may raise `ValueError`.
+
+    Raises:
+        UnknownItemError: A reference is not in `item_numbers`.
+        ValueError: The text does not pair choices with item numbers.
+    """
+    choices: dict[str, str] = {}
+    choice, pending = "", list[str]()
+    for clause in filter(None, map(str.strip, re.split(r"[,;|\n]", typed))):
+        left, separator, right = _parted(clause)
+        if not separator and _RANGE.fullmatch(
+            clause
+        ):  # A bare number continues `no 5, 7` or begins `1, 2 yes`.
+            if choice:
+                choices |= dict.fromkeys(read_numbers(clause, known), choice)
+            else:
+                pending.append(clause)
+        elif not separator:
+            raise ValueError(clause)
         elif _RANGE.fullmatch(left):
-            said |= dict.fromkeys(read_numbers(", ".join((*waiting, left)), known), meant(right))
-            answer, waiting = "", []
+            choices |= dict.fromkeys(read_numbers(", ".join((*pending, left)), known), meant(right))
+            choice, pending = "", []
         else:
-            answer = meant(left)
-            said |= dict.fromkeys(read_numbers(right, known), answer)
-    if waiting or not said:
+            choice = meant(left)
+            choices |= dict.fromkeys(read_numbers(right, known), choice)
+    if pending or not choices:
         raise ValueError(typed)
-    return said
+    return choices
 
 
 def _parted(item: str) -> tuple[str, str, str]:
-    """An answer and its numbers, in either order."""
-    if sign := next((sign for sign in "=:" if sign in item), ""):
-        left, _, right = item.partition(sign)
-        return left.strip(), sign, right.strip()
+    """Split a clause at the boundary between its choice and its numbers, which may come in either order."""
+    if separator := next((separator for separator in "=:" if separator in item), ""):
+        left, _, right = item.partition(separator)
+        return left.strip(), separator, right.strip()
     if match := re.fullmatch(r"([^\d]+?)\s+([0-9].*)", item) or re.fullmatch(
         r"([0-9].*?)\s+([^\W\d][^\d]*)", item
     ):
@@ -215,5 +243,5 @@ def _parted(item: str) -> tuple[str, str, str]:
 
 
 def to_all(typed: str) -> str:
-    """`yes to all` and `all yes` as `yes`."""
+    """Reduce `yes to all` or `all yes` to `yes`."""
     return re.sub(r"(?i)^all\s+|(?:\s+(?:to|on|for))?\s+all(?:\s+parts)?$", "", typed.strip())

@@ -1,4 +1,4 @@
-"""What came of a whole: how many of its parts passed. Each part was counted by itself."""
+"""The overall result of a multipart poll, derived from the separately counted results of its items."""
 
 from __future__ import annotations
 
@@ -19,18 +19,24 @@ def sum_up(
     parts: Mapping[str, PollResult],
     titles: Sequence[str],
 ) -> PollResult:
-    """`voted`: how many people of each stakeholder group have voted on any part. `titles`: of the parts, in their
-    order."""
+    """Combine the results of a multipart poll's items into one result, which passes if any item passed.
+
+    Args:
+        method: The poll's voting method.
+        roll: The size of each stakeholder group on the voter roll.
+        voted: The number of voters in each stakeholder group who voted on at least one item.
+        item_results: The result of each item, by item number.
+        titles: The titles of the items, in the same order.
+    """
     results, total = [*parts.values()], roll_total(roll)
-    lines = tuple(
-        ResultRow(each.stakeholder, each.seats, each.available, voted.get(each.stakeholder, 0))
-        for each in roll
+    group_rows = tuple(
+        ResultRow(size.stakeholder, size.seats, size.available, voted.get(size.stakeholder, 0))
+        for size in roll
     )
-    # Where no part had enough votes for a decision, the whole has none.
-    too_few = results and all(result.too_few_decide for result in results)
-    turnout = max(result.overall.turnout for result in results) if too_few else 0
-    overall = ResultRow(None, total.seats, total.available, sum(voted.values()), turnout=turnout)
-    numbers = [*parts]
+    # If no item reached the decision quorum, neither does the poll.
+    all_inquorate = results and all(result.too_few_decide for result in results)
+    decision_quorum = max(result.overall.turnout for result in results) if all_inquorate else 0
+    overall = ResultRow(None, total.seats, total.available, sum(voted.values()), turnout=decision_quorum)
     passed = sum(result.passed for result in results)
     verdict = Verdict(
         case=ResultReason.PARTS,
@@ -42,17 +48,21 @@ def sum_up(
         asked=len(results),
     )
     if method is VotingMethod.SCORE:
-        grades = {number: grade_of(result.overall) for number, result in zip(numbers, results, strict=True)}
-        titled = dict(zip(numbers, titles, strict=True))
-        first = best(grades)[: max(1, len(grades) - 1)]  # Of two or three, not all are the best.
-        averages = tuple((titled[number], int(100 * grades[number].average)) for number in first)
+        totals = {number: grade_of(result.overall) for number, result in parts.items()}
+        titles_by_number = dict(zip(parts, titles, strict=True))
+        # With only two or three items, naming them all as the best would say nothing.
+        top_items = best(totals)[: max(1, len(totals) - 1)]
+        averages = tuple(
+            (titles_by_number[number], int(100 * totals[number].average)) for number in top_items
+        )
         verdict = replace(verdict, case=ResultReason.GRADED, answers=averages)
     if results and all(
         result.verdict.no_result or result.verdict.case is ResultReason.TO_DECLARE for result in results
     ):
         verdict = results[0].verdict
-    return PollResult(method, passed > 0, (), verdict, overall, lines)
+    return PollResult(method, passed > 0, (), verdict, overall, group_rows)
 
 
 def grade_of(line: ResultRow) -> Grade:
+    """Return the points and the number of scorers in a result row of a scored item."""
     return Grade(line.count("#1"), line.voted - line.count(ABSTAIN))

@@ -1,7 +1,4 @@
-"""The methods by which a poll asks and decides, and what is true of each by itself.
-
-Where the numbers and words of a method come from is said in `docs/guides/methods.md`.
-"""
+"""Voting methods and their fixed properties. `docs/guides/methods.md` describes them for users."""
 
 from __future__ import annotations
 
@@ -20,94 +17,95 @@ AGREE: Final = "agree"
 ASIDE: Final = "stand-aside"
 OBJECT: Final = "object"
 LIVE: Final = "live"
+"""The rough consensus response "I can live with it" (RFC 7282, section 2)."""
 
 STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
-"""Gradients of agreement, from a whole-hearted endorsement to a veto."""
+"""Sam Kaner's gradients of agreement, from whole-hearted endorsement to veto."""
 BLOCK: Final = STEPS[-1]
 FISTS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
+"""The fist-to-five scale, from no fingers to five."""
 LOW: Final = FISTS[:3]
 """Fewer than three fingers."""
 
 NEUTRAL: Final = frozenset({ABSTAIN, ASIDE, STEPS[3]})
-"""Takes part and takes no side."""
+"""The choices that count as participation but take no side."""
 
 
 class VotingMethod(StrEnum):
-    """How a poll asks and decides."""
+    """The kind of ballot that a poll uses and the way it reaches a result."""
 
     VOTE = "vote"
     """Yes, no or abstain, with a threshold."""
     CHOICE = "choice"
-    """One of several options; most ballots win, a tie names no winner."""
+    """Plurality: each voter selects one option. A tie has no winner."""
     APPROVAL = "approval"
-    """Any of several options; most approvals win, a tie names no winner."""
+    """Each voter approves any number of options, and the most approved wins. A tie has no winner."""
     CONSENT = "consent"
-    """Agree, stand aside or object; one objection stops it."""
+    """Agree, stand aside or object. One open objection blocks the proposal (Sociocracy 3.0)."""
     GRADIENTS = "gradients"
-    """Eight steps of agreement; a veto stops it."""
+    """Kaner's eight gradients of agreement. A veto blocks the proposal."""
     FIST = "fist"
-    """No to five fingers; it passes when all show at least three."""
+    """Each voter shows up to five fingers. The proposal passes if everyone shows at least three."""
     LAZY = "lazy-consensus"
-    """Silence gives assent: it passes unless somebody objects."""
+    """Silence gives assent, so the proposal passes unless someone objects (Apache voting process)."""
     CALL = "call-for-consensus"
-    """The same, as a call of the facilitator."""
+    """Lazy consensus in a call issued by a facilitator, as in W3C working group charters."""
     ROUGH = "rough-consensus"
-    """People who cannot live with it say why. A facilitator declares the outcome."""
+    """Anyone who cannot live with the proposal says why, and a facilitator determines consensus (RFC 7282)."""
     HUM = "hum"
-    """How loud people hum for each option, without names. A facilitator declares the outcome."""
+    """An anonymous hum for each option, which informs the facilitator's determination (RFC 7282, section 4)."""
     RANKED = "ranked"
-    """Options ranked by preference, counted by a rule that has a name."""
+    """Preferential ballots, counted by a `TallyMethod`."""
     SCORE = "score"
-    """Points from 0 to 5 for each option; most points win, a tie names no winner."""
+    """Each voter gives each option 0 to 5 points, and the highest total wins. A tie has no winner."""
     HOUSES = "houses"
-    """Yes, no or abstain, with thresholds in each house."""
+    """Yes, no or abstain, with a threshold in each house, as in the GNSO Council."""
     AVAILABILITY = "availability"
-    """Which of several moments suit whom, and who would bear unsocial hours."""
+    """A scheduling poll that shows who can attend at each time, and for how many it falls at night."""
     COMMENTS = "comments"
-    """Everybody says what they think, also from outside. Nobody votes."""
+    """A public comment period, open to non-members. There is no vote."""
     SIGNATURES = "signatures"
-    """Everybody can sign a letter, for their organisation or themselves."""
+    """A sign-on letter that anyone can sign, personally or for an organisation."""
     NAMES = "names"
-    """People say that they stand for election. Only an election opens it."""
+    """A call for nominations, which only an election can open."""
 
     @cached_property
     def traits(self) -> Traits:
-        """What is true of the method by itself."""
+        """The method's fixed properties."""
         return _TRAITS[self]
 
     @cached_property
     def has_options(self) -> bool:
-        """Whether the poll brings its own options."""
+        """Whether the proposer supplies the options, as opposed to the method having fixed choices."""
         return self.traits.form is not BallotType.ANSWER
 
     @property
     def takes_threshold(self) -> bool:
-        """Whether a threshold, of all or of each stakeholder group, can be asked."""
+        """Whether an overall or per-group threshold can be set."""
         return self in _THRESHOLDS
 
     @property
     def base(self) -> ThresholdBase:
-        """What a threshold is of when the person who typed it did not say."""
+        """The base of a threshold that was entered without one."""
         if self is VotingMethod.HOUSES:
             return ThresholdBase.ROLL
         return ThresholdBase.CAST if self.has_options else ThresholdBase.VOTING
 
 
 class BallotType(StrEnum):
-    """What stands on a ballot."""
+    """The form of a ballot."""
 
     ANSWER = "answer"
-    """One of the method's own answers."""
+    """One of the method's fixed choices, such as yes or no."""
     OPTION = "option"
     OPTIONS = "options"
-    """Several, together."""
     RANKING = "ranking"
     MARKS = "marks"
-    """A mark for each option."""
+    """A rating for each option."""
 
 
 class Secrecy(StrEnum):
-    """Whether the ballots of a method may be secret."""
+    """Whether a voting method allows, forbids or requires a secret ballot."""
 
     MAY = "may"
     NEVER = "never"
@@ -116,23 +114,23 @@ class Secrecy(StrEnum):
 
 @frozen
 class Traits:
-    """What is true of a method by itself."""
+    """The fixed properties of a voting method."""
 
     form: BallotType = BallotType.ANSWER
     answers: tuple[str, ...] = ()
-    """Its own, in the order in which they are shown."""
+    """The method's fixed choices, in display order."""
     favour: tuple[str, ...] = ()
-    """Those that a threshold asks for."""
+    """The choices that count towards a threshold."""
     against: tuple[str, ...] = ()
     stops: tuple[str, ...] = ()
-    """A single one of these stops the poll."""
+    """The choices of which a single vote blocks the proposal."""
     named: str = ""
-    """Everybody is told at once who gives this answer."""
+    """The choice whose voters are named to the group immediately, or "" if there is none."""
     secrecy: Secrecy = Secrecy.MAY
     assents: bool = False
-    """Whether silence counts as agreement."""
+    """Whether not voting counts as agreement."""
     decides: bool = True
-    """Otherwise people read the result and decide."""
+    """Whether the count settles the outcome. Otherwise it only informs a decision that people make."""
 
 
 _THRESHOLDS: Final = frozenset(

@@ -1,7 +1,7 @@
-"""Options: how they may be labelled, and how a person names one of them.
+"""Validation of option labels, and matching of a voter's text to an option.
 
-A person types its label, a translation of its label, or its number. Case, accents and emoji do not matter. `#2` always
-means the number.
+A voter can type an option's label, a translation of the label, or its number. Case, accents and emoji are
+ignored. An option key such as `#2` always refers to the option with that number.
 """
 
 from __future__ import annotations
@@ -22,22 +22,28 @@ from commands.polls.rules.methods import ABSTAIN, BallotType
 
 
 class ChoiceFault(StrEnum):
-    """Why a choice cannot be read."""
+    """The reason why a voter's input is not a valid choice."""
 
     EMPTY = "empty"
     UNKNOWN = "unknown"
     AMBIGUOUS = "ambiguous"
-    """It could mean any of the candidates."""
+    """The text matches several options, which are the error's candidates."""
     SEVERAL = "several"
-    """More than one where only one may stand; an abstention stands alone."""
+    """Several choices were given where only one is allowed, or an abstention was combined with another choice."""
     TWICE = "twice"
-    """It names an option twice."""
+    """An option is named twice."""
     MARK = "mark"
-    """Not a mark for each option; the candidates are the marks, the lowest first."""
+    """A rating is missing or invalid. The error's candidates are the valid ratings, lowest first."""
 
 
 class InvalidChoiceError(ValueError):
-    """What was `typed`, its `fault`, and the stored choices it could have meant (or all that there are)."""
+    """Input that is not a valid ballot.
+
+    Attributes:
+        text: The voter's input.
+        code: What is wrong with it.
+        candidates: The stored choices that it could mean, or all valid choices.
+    """
 
     def __init__(self, typed: str, fault: ChoiceFault, candidates: tuple[str, ...]) -> None:
         super().__init__(f"{fault}: {typed[:64]!r}")
@@ -47,19 +53,19 @@ class InvalidChoiceError(ValueError):
 
 
 class OptionsFault(StrEnum):
-    """What is wrong with the options of a poll."""
+    """The reason why a poll's option labels are invalid."""
 
     FEW = "few"
-    """Fewer than two."""
+    """There are fewer than two options."""
     BLANK = "blank"
     TWICE = "twice"
-    """Two labels that nobody could tell apart when typed: they differ in case, accents or blanks only."""
+    """Two labels differ only in case, accents or whitespace."""
     MISLEADING = "misleading"
-    """A label such as `#2`, which is how the second option is called, or one with the separator `|`."""
+    """A label looks like an option key, such as `#2`, or contains a separator, such as `|`."""
 
 
 class BadOptions(ValueError):
-    """The `fault` of a list of options, and the labels that show it."""
+    """An invalid list of options, with an error code and the offending labels."""
 
     def __init__(self, fault: OptionsFault, labels: tuple[str, ...]) -> None:
         super().__init__(fault)
@@ -68,38 +74,49 @@ class BadOptions(ValueError):
 
 
 def check_options(options: Sequence[str], form: BallotType = BallotType.OPTION) -> None:
-    """Raise `BadOptions` unless these labels can be told apart by those who vote; to be asked at opening.
+    """Check, before a poll opens, that voters can refer to each option unambiguously.
 
-    Where ballots are `A > B = C` or `A=3`, labels cannot hold these signs; words for the steps of a scale cannot be
-    numbers.
+    Labels cannot contain `|`, nor `>` or `=` if ballots are written as `A > B = C` or `A=3`. Custom labels
+    for the steps of a scale cannot be numbers.
+
+    Raises:
+        InvalidOptionsError: A label is blank, reserved or a duplicate, or there are fewer than two.
     """
-    signs = {"|", ">", "="} if form in (BallotType.RANKING, BallotType.MARKS) else {"|"}
+    separators = {"|", ">", "="} if form in (BallotType.RANKING, BallotType.MARKS) else {"|"}
     if blank := tuple(label for label in options if not fold(label)):
         raise BadOptions(OptionsFault.BLANK, blank)
-    number = _STEP if form is BallotType.ANSWER else _NUMBER
-    if odd := tuple(label for label in options if signs & {*label} or number.fullmatch(fold(label))):
-        raise BadOptions(OptionsFault.MISLEADING, odd)
-    folded = [fold(label) for label in options]
-    if twice := tuple(label for label, key in zip(options, folded, strict=True) if folded.count(key) > 1):
-        raise BadOptions(OptionsFault.TWICE, twice)
+    number_pattern = _STEP if form is BallotType.ANSWER else _NUMBER
+    if reserved := tuple(
+        label for label in options if separators & {*label} or number_pattern.fullmatch(fold(label))
+    ):
+        raise BadOptions(OptionsFault.MISLEADING, reserved)
+    normalized = [fold(label) for label in options]
+    if duplicates := tuple(
+        label for label, key in zip(options, normalized, strict=True) if normalized.count(key) > 1
+    ):
+        raise BadOptions(OptionsFault.TWICE, duplicates)
     if len(options) < 2:
         raise BadOptions(OptionsFault.FEW, tuple(options))
 
 
 def numbered(options: Sequence[str]) -> tuple[str, ...]:
-    """The stored choices of these options in their order, and abstaining unless an option says so itself."""
+    """List the option keys in order, followed by `abstain` unless one of the options is an abstention."""
     choices = tuple(f"#{number}" for number in range(1, len(options) + 1))
-    own = any(map(_is_abstention, options))
-    return choices if own else (*choices, ABSTAIN)
+    has_abstention = any(map(_is_abstention, options))
+    return choices if has_abstention else (*choices, ABSTAIN)
 
 
 def get_option_number(pick: str) -> int:
-    """The number of an option; 0 for an abstention."""
+    """Return the one-based number in an option key such as `#2`, or 0 for any other choice."""
     return int(pick[1:]) if pick.startswith("#") else 0
 
 
 def option(options: Sequence[str], typed: str) -> str:
-    """The option, or the abstention, that somebody names. Raises `InvalidChoiceError`."""
+    """Return the key of the option that the text names, or `abstain`.
+
+    Raises:
+        InvalidChoiceError: The text matches no option, or several.
+    """
     matches = _readings(options, typed)
     if len(matches) == 1:
         return matches.pop()
@@ -109,21 +126,21 @@ def option(options: Sequence[str], typed: str) -> str:
 
 
 def _readings(options: Sequence[str], typed: str) -> set[str]:
-    """Return every option that `typed` can name. `1` is ambiguous if the second option is called "Room 1"."""
-    plain, known = _unmarked(fold(typed)), numbered(options)
-    if _NUMBER.fullmatch(plain):
-        return {f"#{int(plain[1:])}"} & set(known)
+    """Return every option that the text can name. `1` is ambiguous if the second option is called "Room 1"."""
+    normalized, valid_choices = _unmarked(fold(typed)), numbered(options)
+    if _NUMBER.fullmatch(normalized):
+        return {f"#{int(normalized[1:])}"} & set(valid_choices)
     matches = set(labelled(options, typed))
     if not matches and is_answer(typed, ABSTAIN):
-        return {ABSTAIN} & set(known) or _fitting(options, _is_abstention)
-    if re.fullmatch(_DIGITS, plain) and (not matches or fold(typed).isdecimal()):
-        matches |= _fitting(options, lambda label: plain in re.split(r"\W+", fold(label)))
-        matches |= {f"#{int(plain)}"} & set(known)
+        return {ABSTAIN} & set(valid_choices) or _fitting(options, _is_abstention)
+    if re.fullmatch(_DIGITS, normalized) and (not matches or fold(typed).isdecimal()):
+        matches |= _fitting(options, lambda label: normalized in re.split(r"\W+", fold(label)))
+        matches |= {f"#{int(normalized)}"} & set(valid_choices)
     return matches
 
 
 def is_answer(typed: str, answer: str) -> bool:
-    """Return whether a text is one of a method's fixed answers, in English or in an active language."""
+    """Return whether the text names a fixed choice, such as `yes`, in English or in an active language."""
     return plainly(typed).replace("-", " ") in list_answer_words(answer.replace("-", " "))
 
 
@@ -132,24 +149,34 @@ def _is_abstention(label: str) -> bool:
 
 
 def _fitting(options: Sequence[str], fits: Callable[[str], bool]) -> set[str]:
-    return {f"#{at}" for at, label in enumerate(options, 1) if any(map(fits, in_all_languages(label)))}
+    return {
+        f"#{number}" for number, label in enumerate(options, 1) if any(map(fits, in_all_languages(label)))
+    }
 
 
 def labelled(options: Sequence[str], typed: str) -> tuple[str, ...]:
-    """The options with exactly this label. Otherwise those that differ in case and accents, then those that
-    differ in emoji, then in signs around them."""
-    for key in (_exact, fold, without_emoji, plainly):
-        wanted = key(typed)
+    """Return the keys of the options whose label, in any language, matches the text.
+
+    Only the closest matches are returned. The comparison ignores case at first, then also accents, then
+    emoji, and finally surrounding punctuation.
+    """
+    for normalize in (_exact, fold, without_emoji, plainly):
+        normalized = normalize(typed)
         if matches := tuple(
-            f"#{at}" for at, label in enumerate(options, 1) if wanted in map(key, in_all_languages(label))
+            f"#{number}"
+            for number, label in enumerate(options, 1)
+            if normalized in map(normalize, in_all_languages(label))
         ):
             return matches
     return ()
 
 
 def several(options: Sequence[str], typed: str) -> list[str]:
-    """The options that a list names, in its order. A comma may also stand within a label. Raises
-    `InvalidChoiceError`."""
+    """Parse a list of options into stored choices, in the order given. A label may contain a comma.
+
+    Raises:
+        InvalidChoiceError: An entry matches no option, or several.
+    """
     if "|" not in typed and len(matches := labelled(options, typed)) == 1:
         return [*matches]
     try:
@@ -168,26 +195,30 @@ def _exact(text: str) -> str:
 
 
 def fold(text: str) -> str:
-    """Without case, accents, marks that nobody sees, and the many shapes of apostrophes and minus signs; one
-    blank at a time."""
+    """Normalise text for comparison.
+
+    Case, accents and invisible characters are removed, and apostrophes, dashes and whitespace are unified.
+    """
     if text.isascii():
         return " ".join(text.casefold().split())
-    whole = unicodedata.normalize("NFKD", text.casefold())
-    bare = "".join(c for c in whole if not unicodedata.combining(c) and unicodedata.category(c) != "Cf")
+    decomposed = unicodedata.normalize("NFKD", text.casefold())
+    bare = "".join(
+        char for char in decomposed if not unicodedata.combining(char) and unicodedata.category(char) != "Cf"
+    )
     return " ".join(bare.translate(_SHAPES).split())
 
 
-@lru_cache(maxsize=256)  # Each place of each ranking is compared with all labels.
+@lru_cache(maxsize=256)  # Every rank of every ballot is compared with all labels.
 def without_emoji(text: str) -> str:
-    """As `fold`, and without emoji: `🍕 Pizza` is `pizza`. Where nothing else is left, they stay."""
+    """Normalise text and remove its emoji, unless nothing else would remain: `🍕 Pizza` gives `pizza`."""
     return fold(re.sub(_EMOJI, " ", text)) or fold(text)
 
 
 def plainly(text: str) -> str:
-    """As `without_emoji`, and without signs around it: `*Pizza!*` is `pizza`."""
-    plain = without_emoji(text)
-    bare = _unmarked(plain)
-    return plain if not bare or bare.isdecimal() else bare
+    """Normalise text and remove its emoji and surrounding punctuation: `*Pizza!*` gives `pizza`."""
+    normalized = without_emoji(text)
+    stripped = _unmarked(normalized)
+    return normalized if not stripped or stripped.isdecimal() else stripped
 
 
 def _unmarked(text: str) -> str:
@@ -198,11 +229,11 @@ _EMOJI: Final = (
     "[0-9#*]\ufe0f?\u20e3|[\u00a9\u00ae\u203c\u2049\u2122\u2139\u2190-\u21ff\u2300-\u27bf\u3030\u303d\u3297\u3299\u2b00-\u2bff\ufe0f\U0001f000-\U0001faff]"
     r"|(?<!\w):[a-z][a-z0-9_+-]*:(?!\w)"
 )
-"""Arrows and dingbats among them, keycaps such as 1️⃣, and the names of emoji that only one workspace has."""
+"""Includes arrows, dingbats, keycaps such as 1️⃣, and the `:names:` of a workspace's custom emoji."""
 _SHAPES: Final = str.maketrans(
     {"’": "'", "‘": "'", "ʼ": "'", "−": "-", "–": "-", "‐": "-", "\ufe0f": None, "\u20e3": None}
 )
-"""Also the marks that make a keycap of a digit: 1️⃣ is 1."""
+"""Also removes the marks that turn a digit into a keycap, so that 1️⃣ becomes 1."""
 _AROUND: Final = " @\"'*_~`“”„«»()[]{}<>.,;:!=—"
 _NUMBER: Final = re.compile(r"#[0-9]{1,4}")
 _DIGITS: Final = r"[0-9]{1,4}"
@@ -217,14 +248,14 @@ _USUAL: Final = {
 
 
 def own_answers(options: tuple[str, ...]) -> tuple[str, ...]:
-    """Those that a poll brought itself; empty where it asks yes or no."""
+    """Return the options, or nothing if they merely spell out a yes/no vote."""
     return () if are_usual(options) else options
 
 
 def are_usual(options: tuple[str, ...]) -> bool:
-    """`"Shall we meet?" yes, no` asks what is asked anyway."""
+    """Return whether the options are just yes and no, with or without abstain."""
     labels = {fold(option) for option in options}
-    meant = {answer for label in labels for answer, known in _USUAL.items() if label in known}
-    return {"yes", "no"} <= meant and all(
-        any(label in known for known in _USUAL.values()) for label in labels
+    choices = {choice for label in labels for choice, keywords in _USUAL.items() if label in keywords}
+    return {"yes", "no"} <= choices and all(
+        any(label in keywords for keywords in _USUAL.values()) for label in labels
     )

@@ -1,6 +1,6 @@
-"""The rules of one poll, and the size of its roll. A poll keeps both from its opening on.
+"""A poll's decision rules and the size of its voter roll.
 
-So later changes of a charter never reach an open poll.
+Both are stored when the poll opens, so a later change to the charter never affects an open poll.
 """
 
 from __future__ import annotations
@@ -22,26 +22,29 @@ from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase, 
 
 
 class TallyMethod(StrEnum):
-    """How rankings are counted: the names under which `convenor count` counts them again."""
+    """The method by which ranked ballots are counted. The values are rule names of `convenor count`."""
 
     IRV = "irv"
     SCHULZE = "schulze"
     DEBIAN = "debian"
-    """The last option is the default one, against which the others have to hold."""
+    """Each option must defeat the last one, which is the default option (Debian Constitution, section A.5)."""
     SCOTTISH_STV = "scottish-stv"
 
 
 LEAST_SECRET: Final = 2
-"""A secret poll needs so many votes for a result. A single one could be read from it."""
+"""The fewest votes for a result in a secret poll. A result would reveal a lone vote."""
 
 
 @frozen
 class RollSize:
-    """How many of a stakeholder group are on the roll, and how many of them are `available`. People without one have
-    the name `""`.
+    """The number of voters that one stakeholder group has on a voter roll.
 
-    People who said before that they are away for the whole time are not available, and neither are those who were
-    invited by e-mail and have not come. They do not count for the quorum, and may still vote.
+    Attributes:
+        stakeholder: The stakeholder group, or "" for voters without one.
+        seats: The number of eligible voters.
+        available: Those who count towards the size of the quorum. This excludes members who declared an
+            absence for the whole voting period, and email invitees who have not yet joined. Both may still
+            vote.
     """
 
     stakeholder: str
@@ -50,14 +53,16 @@ class RollSize:
 
 
 def roll_total(roll: Iterable[RollSize]) -> RollSize:
-    """All stakeholder groups of a roll together, under no name."""
+    """Add up all stakeholder groups of a voter roll into one unnamed entry."""
     sizes = tuple(roll)
     return RollSize("", sum(size.seats for size in sizes), sum(size.available for size in sizes))
 
 
 def without_member(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
-    """The roll when one of this stakeholder group steps aside and nobody takes the place. `available`: they were not
-    away."""
+    """Return the roll sizes after a voter recuses themselves without an alternate.
+
+    `available` says whether that voter counted as available.
+    """
     return tuple(
         replace(size, seats=size.seats - 1, available=size.available - available)
         if size.stakeholder == stakeholder
@@ -67,7 +72,7 @@ def without_member(roll: Iterable[RollSize], stakeholder: str, *, available: boo
 
 
 def with_member(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
-    """The roll when one of this stakeholder group comes back to their place."""
+    """Return the roll sizes after a voter in this stakeholder group returns to the roll."""
     return tuple(
         replace(size, seats=size.seats + 1, available=size.available + available)
         if size.stakeholder == stakeholder
@@ -77,7 +82,10 @@ def with_member(roll: Iterable[RollSize], stakeholder: str, *, available: bool) 
 
 
 def with_substitute(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
-    """The roll when a substitute, who is not away, takes the place of one of this stakeholder group."""
+    """Return the roll sizes after an available alternate replaces a voter.
+
+    `available` says whether the replaced voter counted as available.
+    """
     return tuple(
         replace(size, available=size.available + (not available)) if size.stakeholder == stakeholder else size
         for size in roll
@@ -85,73 +93,82 @@ def with_substitute(roll: Iterable[RollSize], stakeholder: str, *, available: bo
 
 
 FILL_SEVERAL: Final = (TallyMethod.SCOTTISH_STV, TallyMethod.SCHULZE)
-"""The rules that can elect more than one. By Schulze's these are the first of its order."""
+"""The tally methods that can fill several seats. The Schulze method elects the top of its ranking."""
 
 
 def votes_needed(quorum: Fraction, people: int) -> int:
-    """How many must vote: this share of the people who are not away, rounded up."""
+    """Return the number of votes that meets a fractional quorum, rounded up."""
     return -(-quorum.numerator * people // quorum.denominator)
 
 
 @frozen
 class PollRules:
-    """What a poll needs to pass. Raises `ValueError` for what contradicts itself."""
+    """The voting method, quorums and thresholds of one poll.
+
+    The field names are also the keys of the stored JSON and of the charter's rules.
+
+    Raises:
+        ValueError: The rules are out of range or contradict each other.
+    """
 
     method: VotingMethod
     threshold: Threshold | None = None
-    """What those in favour must reach. Without one, the most votes win, or no objection is enough."""
+    """The share of votes in favour that is required. If None, a plurality or the absence of objections suffices."""
     quorum: Fraction = Fraction(0)
-    """The share of those who can vote that must take part, abstentions included."""
+    """The share of available voters who must take part, abstentions included. Below it there is no result."""
     turnout: int = 0
-    """How many must vote for a decision. What fewer say is advice. (The quorum is what somebody asked for, and with
-    fewer there is no result.)"""
+    """The decision quorum, in votes. Below it there is a result, but it is non-binding."""
     few: int = 0
-    """How many are enough once the poll has more time. 0: as many."""
+    """The reduced decision quorum that applies once the poll has been open long enough, or 0 for no reduction."""
     group_threshold: Threshold | None = None
-    """The same for each stakeholder group in which somebody took a side."""
+    """The threshold within each stakeholder group in which someone took a side."""
     group_quorum: Fraction = Fraction(0)
+    """The share of each stakeholder group's available voters who must take part."""
     groups: int = 0
-    """The fewest stakeholder groups that must vote, or all if there are fewer."""
+    """The minimum number of stakeholder groups that must vote. If there are fewer groups, all must vote."""
     no_abstaining: bool = False
-    """There is no such answer."""
+    """Whether the ballot omits the abstention."""
     declared: bool = False
-    """A facilitator weighs votes and objections, and declares the outcome."""
+    """Whether a facilitator weighs the votes and objections and determines the outcome."""
     counting: TallyMethod | None = None
+    """The tally method of a ranked poll."""
     places: int = 1
-    """How many options a ranking elects."""
+    """The number of seats that a ranked poll fills."""
     houses: Ways = ()
-    """The ways in which the houses carry a motion."""
+    """The alternative thresholds that carry a motion in a vote by houses."""
     least: int = 0
-    """The fewest people in favour."""
+    """The minimum number of votes in favour, such as three +1 votes in the Apache voting process."""
     most_against: Fraction = Fraction(1)
-    """The largest share of those who take a side that may be against."""
+    """The maximum share of votes against, excluding abstentions, such as a quarter (ISO/IEC Directives, Part 1)."""
     most_opposed: int = 0
-    """The largest number that may be against. 0: any."""
+    """The maximum number of votes against, or 0 for no limit (Recommendation ITU-T A.8, clause 5.4)."""
     most_abstaining: Fraction = Fraction(1)
+    """The maximum share of abstentions. Above it the question is postponed (ITU Convention, 1992, No. 416)."""
     roll_quorum: Threshold | None = None
+    """A quorum of the whole voter roll, absent members included (for example, ITU Convention, 1992, No. 385)."""
     unanswered: bool = False
-    """It passes if nobody votes."""
+    """Whether the poll passes if nobody votes (WTSA Resolution 1, 2016, clause 9.4.5)."""
     cap: int = 0
-    """The most votes of one affiliation that count (see `caps`)."""
+    """The maximum number of votes counted per affiliation, or 0 for no limit (see `affiliation_caps`)."""
     ratio: Fraction = Fraction(1)
-    """How many times as many must prefer an option to the default one as the other way round."""
+    """The supermajority ratio by which an option must defeat the default option (Debian Constitution, A.5.3)."""
     confirms: bool = False
-    """Each option of an approval vote is decided by itself, as a yes or no vote under these rules."""
+    """Whether this is an uncontested election, in which each candidate faces a yes/no vote under these rules."""
     withdrawn: str = ""
-    """The numbers of the options of an election that stand no more, with blanks between them."""
+    """The option numbers of withdrawn candidates, separated by spaces."""
     limits: str = ""
-    """Options of which only so many are elected, before all others have their turn: "1+3+4:2 2+5:1"."""
+    """Seat limits, separated by spaces. "1+3+4:2" elects at most two of the options 1, 3 and 4."""
     secret: bool = False
-    """Small stakeholder groups are counted together (see `secrecy`)."""
+    """Whether the ballot is secret, so that small stakeholder groups are counted together (see `secrecy`)."""
     publish: bool = False
-    """All votes of a secret ranking are published without names."""
+    """Whether the ballots of a secret ranked poll are published anonymously."""
 
     def __post_init__(self) -> None:
         method = self.method
         if method in (VotingMethod.VOTE, VotingMethod.GRADIENTS) and self.threshold is None:
             object.__setattr__(self, "threshold", MAJORITY)
         if method is VotingMethod.CONSENT and not (self.threshold or self.least):
-            object.__setattr__(self, "least", 1)  # Somebody must agree.
+            object.__setattr__(self, "least", 1)  # Consent needs at least one vote in favour.
         if method is VotingMethod.RANKED and self.counting is None:
             object.__setattr__(self, "counting", TallyMethod.IRV)
         if method is VotingMethod.HOUSES and not self.houses:
@@ -169,14 +186,14 @@ class PollRules:
 
     @property
     def assents(self) -> bool:
-        """Whether silence counts as agreement. It does not where a share of all members must agree."""
-        of_all = self.threshold is not None and self.threshold.of is ThresholdBase.ROLL
-        return self.method.traits.assents and not of_all
+        """Whether not voting counts as agreement. It does not if the threshold is a share of the whole roll."""
+        is_of_roll = self.threshold is not None and self.threshold.of is ThresholdBase.ROLL
+        return self.method.traits.assents and not is_of_roll
 
     def to_json(self) -> dict[str, str | int]:
-        """Strings and integers only, without what is usual. `from_json` reads it."""
-        values = {each.name: getattr(self, each.name) for each in fields(self)}
-        defaults = {each.name: each.default for each in fields(self)}
+        """Serialise the rules as strings and integers, omitting default values."""
+        values = {rule.name: getattr(self, rule.name) for rule in fields(self)}
+        defaults = {rule.name: rule.default for rule in fields(self)}
         return {
             name: int(value) if isinstance(value, int) else _WRITTEN.get(name, str)(value)
             for name, value in values.items()
@@ -185,19 +202,23 @@ class PollRules:
 
     @classmethod
     def from_json(cls, data: Mapping[str, object]) -> PollRules:
-        """Read what `to_json` wrote. Raises `ValueError` for all else: rules are never guessed at."""
+        """Deserialise rules that `to_json` wrote.
+
+        Raises:
+            ValueError: The method is missing, or a key or value is not recognised. Unknown rules are never ignored.
+        """
         if "method" not in data:
             raise ValueError("rules without a method")
         for name, value in data.items():
-            kind = int if _READ.get(name) in (int, bool) else str
-            if name not in _READ or not isinstance(value, kind) or isinstance(value, bool):
+            expected_type = int if _READ.get(name) in (int, bool) else str
+            if name not in _READ or not isinstance(value, expected_type) or isinstance(value, bool):
                 raise ValueError(f"no such rule: {name}: {value!r}")
         return cls(**{name: _READ[name](value) for name, value in data.items()})
 
 
 @lru_cache(maxsize=256)
 def load_rules(text: str) -> PollRules:
-    """The rules of a poll as they are kept with it."""
+    """Parse the JSON text in which a poll's rules are stored."""
     return PollRules.from_json(json.loads(text))
 
 
@@ -234,22 +255,26 @@ _WRITTEN: Final[Mapping[str, Callable[[Any], str]]] = {"houses": written_ways, "
 
 @dataclass(slots=True)
 class ReservedVotes:
-    """For people who had a role when a poll opened, and have not pressed anything yet. By stakeholder group."""
+    """Votes reserved for holders of a platform role who have not interacted with the bot since a poll opened."""
 
     free: Counter[str]
+    """The number of reserved votes that nobody has claimed, by stakeholder group."""
     lapsed: Counter[str] = field(default_factory=Counter)
-    """Nobody waits for so many of them: fewer have the role now. They may get it back."""
+    """The unclaimed votes that are no longer expected because fewer people hold the role. They may regain it."""
 
     @classmethod
     def parse(cls, marks: str) -> ReservedVotes:
-        """Reads `poll.marks`."""
-        read = json.loads(marks or "{}")
-        return cls(*(Counter({name: numbers[each] for name, numbers in read.items()}) for each in (0, 1)))
+        """Parse the JSON text that is stored with the poll. An empty string means no reserved votes."""
+        data = json.loads(marks or "{}")
+        return cls(*(Counter({name: numbers[index] for name, numbers in data.items()}) for index in (0, 1)))
 
     def __str__(self) -> str:
-        written = {name: (free, self.lapsed[name]) for name, free in self.free.items() if free > 0}
-        return json.dumps(written, ensure_ascii=False) if written else ""
+        data = {
+            name: (unclaimed, self.lapsed[name]) for name, unclaimed in self.free.items() if unclaimed > 0
+        }
+        return json.dumps(data, ensure_ascii=False) if data else ""
 
     @property
     def awaited(self) -> int:
+        """The number of reserved votes that are still expected."""
         return (self.free - self.lapsed).total()

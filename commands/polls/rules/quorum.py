@@ -1,6 +1,8 @@
-"""How many must vote for a decision: half of the group at once, or the usual number once there was time.
+"""The decision quorum: the number of votes that make a result binding.
 
-What fewer say is advice. Nobody decides alone, and new members cannot decide over the heads of the others.
+By default half of the group can decide at once, and a smaller number once everyone has had time to vote. A
+result with fewer votes is non-binding. The proposer cannot decide alone, and new members cannot make up the
+quorum.
 """
 
 from __future__ import annotations
@@ -17,12 +19,12 @@ from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import votes_needed
 
 _SMALL: Final = 4 * MIN_VOTERS
-"""Up to this size a quarter of a group is no more than the fewest."""
+"""The largest group in which a quarter of the members is no more than `MIN_VOTERS`."""
 
 
 @frozen
 class Needed:
-    """How many must vote `at_once`, and how many `later`, once there was time."""
+    """The number of votes that a binding decision needs, initially and after the waiting period."""
 
     at_once: int
     later: int
@@ -30,53 +32,63 @@ class Needed:
 
 @frozen
 class Apart:
-    """Votes that count, and do not help to reach the number that decides."""
+    """Votes that are counted but cannot make up the decision quorum."""
 
     others: int = 0
-    """Those of new members, and those that a facilitator entered for somebody else."""
+    """The number of votes cast by new members or entered by a facilitator on someone's behalf."""
     asker: bool = False
-    """Whether the person who asked has voted, or their substitute."""
+    """Whether the proposer or their alternate has voted, in which case at least one other vote is needed."""
 
 
 NONE_APART: Final = Apart()
 
 
 def usual_number(people: int) -> int:
-    """A quarter of the people, and at least three. From 37 people on, Debian's quorum is less: 1.5 times the square
-    root (3Q in its constitution), here to the nearest person."""
+    """Return the default reduced quorum: a quarter of the voters, but at least three.
+
+    From 37 voters, Debian's quorum of 1.5 times the square root is lower and applies instead, rounded to
+    the nearest vote (3Q in the Debian Constitution, section 4.2).
+    """
     debian = (isqrt(9 * people) + 1) // 2
     return max(MIN_VOTERS, min(votes_needed(Fraction(1, 4), people), debian))
 
 
 def needed(turnout: QuorumRule, people: int, method: VotingMethod) -> Needed:
-    """For a group in which so many `people` can vote. A number that the group chose holds also where it is more than
-    the share."""
-    at_once = votes_needed(turnout.share, people)
+    """Return the initial and reduced decision quorums for a group of the given size.
+
+    A fixed number that the group chose applies even if it exceeds the rule's share.
+    """
+    initial = votes_needed(turnout.share, people)
     if turnout.after is None:
-        later = at_once
+        reduced = initial
     elif turnout.few:
-        later = min(turnout.few, people)
+        reduced = min(turnout.few, people)
     elif OBJECT in method.traits.answers and people <= _SMALL:
-        later = 1  # In a small group everybody sees the call, and one objection stops it.
+        reduced = 1  # In a small group everyone sees the call, and one objection blocks it.
     else:
-        later = min(usual_number(people), at_once)
-    return Needed(max(1, at_once, later), max(1, later))
+        reduced = min(usual_number(people), initial)
+    return Needed(max(1, initial, reduced), max(1, reduced))
 
 
 def votes_that_decide(turnout: int, seats: int, apart: Apart) -> int:
-    """How many votes decide as things stand: `turnout`, or one besides the person who asked. `seats`: all who can
-    vote. If all of them do, that is always enough."""
+    """Return the total number of votes needed for a binding result, allowing for excluded votes.
+
+    At least one voter other than the proposer must take part, but a vote by the whole roll always suffices.
+    Return 0 if the poll has no decision quorum.
+    """
     return min(seats, apart.others + max(turnout, 1 + apart.asker)) if turnout else 0
 
 
 def after_workdays(start: datetime, length: timedelta, zone: str) -> datetime:
-    """When so much time has passed, without weekends: they never decide by themselves. Which days they are belongs to
-    the country of the zone."""
-    at, left = start.replace(second=0, microsecond=0).astimezone(get_timezone(zone)), length
+    """Return the time at which a duration ends if weekends are not counted.
+
+    This stops a weekend from using up the waiting period. The weekend days are those of the time zone's country.
+    """
+    current, remaining = start.replace(second=0, microsecond=0).astimezone(get_timezone(zone)), length
     while True:
-        midnight = datetime.combine(at.date() + timedelta(days=1), time(), at.tzinfo)
-        if at.weekday() not in get_weekend_days(zone):
-            if left <= midnight - at:
-                return (at + left).astimezone(start.tzinfo)
-            left -= midnight - at
-        at = midnight
+        midnight = datetime.combine(current.date() + timedelta(days=1), time(), current.tzinfo)
+        if current.weekday() not in get_weekend_days(zone):
+            if remaining <= midnight - current:
+                return (current + remaining).astimezone(start.tzinfo)
+            remaining -= midnight - current
+        current = midnight

@@ -1,6 +1,6 @@
-"""Rankings: `A > B = C` as people write it, `#1>#2=#3` as it is stored.
+"""Ranked ballots, entered as `A > B = C` and stored as `#1>#2=#3`.
 
-Options that a ranking leaves out are last, and equal (Debian constitution A.5.1).
+Unranked options are ranked equal last (Debian Constitution, section A.5.1).
 """
 
 from __future__ import annotations
@@ -19,9 +19,13 @@ from commands.polls.rules.options import (
 
 
 def read_ranking(options: Sequence[str], typed: str) -> str:
-    """The ranking to store, best first. Raises `InvalidChoiceError`.
+    """Parse a ranking, best first, into a stored choice.
 
-    Without `>` and `=`, a list by `|` or commas is an order, too. An abstention stands alone.
+    A list separated by commas or `|` is also accepted as an order of preference.
+
+    Raises:
+        InvalidChoiceError: The ranking is empty, has an unknown or repeated option, or combines options
+            with an abstention.
     """
     if ">" in typed or "=" in typed:
         tiers = [
@@ -29,19 +33,22 @@ def read_ranking(options: Sequence[str], typed: str) -> str:
             for tier in typed.split(">")
         ]
     else:
-        tiers = [[pick] for pick in several(options, typed)]
+        tiers = [[option_key] for option_key in several(options, typed)]
     if not tiers:
         raise InvalidChoiceError(typed, ChoiceFault.EMPTY, numbered(options))
-    named = [pick for tier in tiers for pick in tier]
-    if ABSTAIN in named and len(named) > 1:
-        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted({*named}, key=get_option_number)))
-    if twice := {pick for pick in named if named.count(pick) > 1}:
-        raise InvalidChoiceError(typed, ChoiceFault.TWICE, tuple(sorted(twice, key=get_option_number)))
+    ranked = [option_key for tier in tiers for option_key in tier]
+    if ABSTAIN in ranked and len(ranked) > 1:
+        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted({*ranked}, key=get_option_number)))
+    if duplicates := {option_key for option_key in ranked if ranked.count(option_key) > 1}:
+        raise InvalidChoiceError(typed, ChoiceFault.TWICE, tuple(sorted(duplicates, key=get_option_number)))
     return ">".join(map("=".join, tiers))
 
 
 def tiers_of(choice: str) -> tuple[tuple[int, ...], ...]:
-    """A stored ranking as option numbers from 0, best first; nothing for an abstention."""
+    """Convert a stored ranking to tiers of zero-based option indexes, best first. An abstention has none."""
     if choice == ABSTAIN:
         return ()
-    return tuple(tuple(get_option_number(pick) - 1 for pick in tier.split("=")) for tier in choice.split(">"))
+    return tuple(
+        tuple(get_option_number(option_key) - 1 for option_key in tier.split("="))
+        for tier in choice.split(">")
+    )

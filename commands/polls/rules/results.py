@@ -1,4 +1,7 @@
-"""What a result consists of: a line for each stakeholder group, and one reason."""
+"""Ballot counts and poll results.
+
+The field names of `PollResult` and the classes that it contains are the keys of the stored JSON.
+"""
 
 from __future__ import annotations
 
@@ -12,8 +15,10 @@ from commands.polls.rules.verdict import Verdict
 
 @frozen
 class BallotCount:
-    """How many `ballots` of a stakeholder group hold the same stored `choice`. Their `affiliation` is only known where
-    the rules ask for it."""
+    """The number of ballots from one stakeholder group that have the same stored choice.
+
+    The affiliation is set only if the poll has an affiliation cap.
+    """
 
     stakeholder: str
     choice: str
@@ -23,7 +28,7 @@ class BallotCount:
 
 @frozen
 class Objections:
-    """How many objections are open, how many were resolved, and how many were overruled."""
+    """The numbers of open, resolved and overruled objections to a poll."""
 
     count: int = 0
     settled: int = 0
@@ -32,50 +37,56 @@ class Objections:
 
 @frozen
 class ResultRow:
-    """One line of a result: a stakeholder group, or all together (`stakeholder` is None)."""
+    """The vote totals of one stakeholder group, or of all voters if `stakeholder` is None."""
 
     stakeholder: str | None
     seats: int
-    """People on the roll."""
+    """The number of eligible voters."""
     available: int
-    """Those of them who are not away."""
+    """The number of eligible voters who are not absent."""
     voted: int
     quorum: int = 0
-    """How many people had to vote."""
+    """The number of votes needed for any result."""
     turnout: int = 0
-    """How many votes decide. What fewer say is advice."""
+    """The decision quorum: the number of votes needed for a binding result."""
     counts: tuple[tuple[str, int], ...] = ()
-    """Every answer of the poll in order, with its votes, zeros included. Each of several approvals counts, and the
-    first answer of a ranking. Points are added up. A hum has its loudness, from 1 to 3."""
+    """Every choice with its total, in ballot order and including zeros.
+
+    The total is the number of votes, approvals or first preferences, the sum of the points, or a hum's
+    volume from 1 to 3.
+    """
     enough: bool | None = None
-    """Whether enough agreed. None where nothing was asked, or where nobody took a side."""
+    """Whether the threshold was met, or None if there is no threshold or nobody took a side."""
     uncounted: int = 0
-    """Votes above the cap for one affiliation. The people who cast them took part all the same."""
+    """The number of votes above the affiliation cap. They still count towards the quorum."""
     withheld: bool = False
-    """Its counts are secret; how many voted never is."""
+    """Whether the counts are withheld for secrecy. The number who voted is always shown."""
 
     def count(self, choice: str) -> int:
-        """Votes for this single choice; 0 for an unknown one."""
+        """Return the total for one choice, or 0 if the choice is unknown."""
         return dict(self.counts).get(choice, 0)
 
     def votes(self, choices: Sequence[str]) -> int:
-        """Votes for one of these single choices."""
+        """Return the combined total of several choices."""
         counts = dict(self.counts)
         return sum(counts.get(choice, 0) for choice in choices)
 
     def base(self, of: ThresholdBase) -> int:
-        """What the votes in favour are divided by. Where a whole stakeholder group is away, only its votes count. So
-        nobody who comes back to vote yes can stop what silence would have passed."""
+        """Return the denominator against which a threshold with this base is measured.
+
+        If a whole stakeholder group is absent, only its ballots count, not its roll. Otherwise a member who
+        returned to vote yes could defeat a proposal that would have passed without them.
+        """
         counted = self.voted - self.uncounted
         if of is ThresholdBase.VOTING:
             return counted - self.votes(tuple(NEUTRAL))
-        all_away = self.stakeholder is not None and not self.available
-        return self.seats if of is ThresholdBase.ROLL and not all_away else counted
+        all_absent = self.stakeholder is not None and not self.available
+        return self.seats if of is ThresholdBase.ROLL and not all_absent else counted
 
 
 @frozen
 class Slot:
-    """One moment: how many can make it, how many perhaps, and for how many it is at night."""
+    """The numbers of voters who can attend a time slot, who may attend, and for whom it falls at night."""
 
     option: str
     yes: int
@@ -85,7 +96,7 @@ class Slot:
 
 @frozen
 class PollResult:
-    """What came out. `winners` are the answers that won, if any did."""
+    """The result of a poll: whether it passed, the winning option keys, the reason and the vote totals."""
 
     method: VotingMethod
     passed: bool
@@ -93,18 +104,19 @@ class PollResult:
     verdict: Verdict
     overall: ResultRow
     lines: tuple[ResultRow, ...]
+    """The totals of each stakeholder group."""
     merged: ResultRow | None = None
-    """The stakeholder groups whose counts are withheld, counted together."""
+    """The combined totals of the stakeholder groups whose own counts are withheld."""
     slots: tuple[Slot, ...] = ()
-    """Only of a search for a meeting time."""
+    """The availability for each time slot, in a scheduling poll."""
     published: tuple[tuple[str, int], ...] = ()
-    """All votes of a secret ranking, and how often each was cast, where that was announced."""
+    """Each ranking with its number of ballots, if the secret poll announced that it would publish them."""
     pairwise: tuple[tuple[int, int, int, int], ...] = ()
-    """For an election by Schulze's method: the winner and loser of each pair, by index, and the ballots for each."""
+    """Schulze method: the winner and loser of each pair, by index, and the ballots for each."""
     renewed: bool = False
-    """Votes were lost while it was open, and everybody voted again."""
+    """Whether the vote was repeated because ballots were lost while the poll was open."""
 
     @property
     def too_few_decide(self) -> bool:
-        """Whether too few voted for a decision. Then it is advice."""
+        """Whether too few voted for the result to be binding."""
         return self.overall.voted < self.overall.turnout

@@ -1,6 +1,6 @@
-"""Marks: one for each option. Points from 0 to 5, how loud a hum is, or whether a moment suits.
+"""Rated ballots, which give each option a score, a hum volume or an availability.
 
-Stored as `#1=5|#3=2`. An option that is left out has the lowest mark; `none` gives it to all.
+They are stored as `#1=5|#3=2`. An omitted option has the lowest rating, and `none` gives it to every option.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from commands.polls.rules.options import (
 )
 
 NONE: Final = "none"
-"""All options have the lowest mark."""
+"""The stored choice that gives every option the lowest rating."""
 
 LEVELS: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
     VotingMethod.HUM: ("none", "soft", "loud"),
     VotingMethod.SCORE: ("0", "1", "2", "3", "4", "5"),
     VotingMethod.AVAILABILITY: ("no", "maybe", "yes"),
 }
-"""The marks of each method, the lowest first. The place of a mark is the number that it counts."""
+"""The ratings of each method, lowest first. A rating's index is its numeric value."""
 
 _MARK_OF: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
     VotingMethod.HUM: {"0": "none", "1": "soft", "2": "loud"},
@@ -40,13 +40,19 @@ _MARK_OF: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
 
 
 _PAIR: Final = re.compile(r"(.+?)[\s:]+(\S+)")
-"""`Prices 5`, `prices: 5` and `2 maybe`."""
+"""Matches `Prices 5`, `prices: 5` and `2 maybe`."""
 _NONE: Final = keyword_set(NONE)
 _ALL: Final = keyword_set("all")
 
 
 def read_marks(method: VotingMethod, options: Sequence[str], typed: str) -> str:
-    """The marks to store for `A=5, B=2` or `A 5, B 2`, or for all marks in a row. Raises `InvalidChoiceError`."""
+    """Parse `A=5, B=2`, `A 5, B 2` or one rating per option, such as `5 0 3`, into a stored choice.
+
+    An availability poll also accepts `all`, or a list of the time slots that suit the voter.
+
+    Raises:
+        InvalidChoiceError: An option is unknown or repeated, or a rating is invalid.
+    """
     if method is VotingMethod.SCORE and is_answer(typed, ABSTAIN):
         return option(options, typed)
     if fold(typed) in _NONE:
@@ -62,26 +68,26 @@ def read_marks(method: VotingMethod, options: Sequence[str], typed: str) -> str:
                 raise
         if not all(pairs):
             words = typed.split()
-            suiting = words if all(map(str.isdecimal, words)) else split_list(typed)
-            picked = [option(options, each) for each in suiting]
-            if ABSTAIN in picked:
+            entries = words if all(map(str.isdecimal, words)) else split_list(typed)
+            available = [option(options, entry) for entry in entries]
+            if ABSTAIN in available:
                 raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, numbered(options))
-            return stored_marks(method, dict.fromkeys(picked, "yes"))
+            return stored_marks(method, dict.fromkeys(available, "yes"))
         typed = join_list(pairs)
-    marks: dict[str, str] = {}
+    ratings: dict[str, str] = {}
     for part in split_list(typed):
-        named, _, mark = part.rpartition("=")
-        pick = option(options, named)
-        if pick == ABSTAIN:
+        label, _, rating = part.rpartition("=")
+        option_key = option(options, label)
+        if option_key == ABSTAIN:
             raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
-        if pick in marks:
-            raise InvalidChoiceError(typed, ChoiceFault.TWICE, (pick,))
-        marks[pick] = _mark(method, mark)
-    return stored_marks(method, marks)
+        if option_key in ratings:
+            raise InvalidChoiceError(typed, ChoiceFault.TWICE, (option_key,))
+        ratings[option_key] = _mark(method, rating)
+    return stored_marks(method, ratings)
 
 
 def _pair(method: VotingMethod, typed: str) -> str:
-    """`Prices 5` as `Prices=5`; empty where it is no option with its mark. Numbers alone are marks in a row."""
+    """Rewrite `Prices 5` as `Prices=5`, or return "" unless the text is an option followed by a rating."""
     match = _PAIR.fullmatch(typed)
     if match is None or (typed.replace(" ", "").isdecimal()):
         return ""
@@ -89,41 +95,46 @@ def _pair(method: VotingMethod, typed: str) -> str:
 
 
 def is_mark(method: VotingMethod, typed: str) -> bool:
-    """Whether a word is a mark: `maybe`."""
+    """Return whether a word, such as `maybe`, is a rating on the method's scale."""
     return _known_mark(method, fold(typed)) != ""
 
 
 def _row(method: VotingMethod, options: Sequence[str], typed: str) -> str:
-    """One mark after the other: `5 0 3`."""
+    """Parse one rating for each option, in order: `5 0 3`."""
     words = [word for word in re.split(r"[\s,|]+", typed) if word]
     if len(words) != len(options):
         raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
-    marks = {f"#{number}": _mark(method, word) for number, word in enumerate(words, 1)}
-    return stored_marks(method, marks)
+    ratings = {f"#{number}": _mark(method, word) for number, word in enumerate(words, 1)}
+    return stored_marks(method, ratings)
 
 
 def _mark(method: VotingMethod, typed: str) -> str:
-    if mark := _known_mark(method, fold(typed).replace("-", " ")):
-        return mark
+    if rating := _known_mark(method, fold(typed).replace("-", " ")):
+        return rating
     raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
 
 
 def _known_mark(method: VotingMethod, word: str) -> str:
-    """Empty where the word is none."""
-    meant = (_MARK_OF[method].get(word, word), *to_english_keywords(word))
-    return next((each for each in meant if each in LEVELS[method]), "")
+    """Return the rating that a word names, or "" if there is none."""
+    candidates = (_MARK_OF[method].get(word, word), *to_english_keywords(word))
+    return next((candidate for candidate in candidates if candidate in LEVELS[method]), "")
 
 
 def stored_marks(method: VotingMethod, marks: Mapping[str, str]) -> str:
-    """The choice that holds these marks, each by its option: `#1`."""
+    """Format a mapping from option keys to ratings as a stored choice."""
     lowest = LEVELS[method][0]
-    picks = sorted((pick for pick in marks if marks[pick] != lowest), key=get_option_number)
-    return "|".join(f"{pick}={marks[pick]}" for pick in picks) or NONE
+    option_keys = sorted(
+        (option_key for option_key in marks if marks[option_key] != lowest), key=get_option_number
+    )
+    return "|".join(f"{option_key}={marks[option_key]}" for option_key in option_keys) or NONE
 
 
 def parse_scores(method: VotingMethod, choice: str) -> dict[str, int]:
-    """The numbers of the options that a stored choice marks above the lowest."""
+    """Convert a stored choice to numeric ratings by option key, omitting options with the lowest rating."""
     if choice in (NONE, ABSTAIN) or not choice.startswith("#") or "=" not in choice:
         return {}
-    levels = LEVELS[method]
-    return {pick: levels.index(mark) for pick, _, mark in (part.partition("=") for part in choice.split("|"))}
+    scale = LEVELS[method]
+    return {
+        option_key: scale.index(rating)
+        for option_key, _, rating in (part.partition("=") for part in choice.split("|"))
+    }

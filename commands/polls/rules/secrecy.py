@@ -1,7 +1,7 @@
-"""Small numbers: where votes are not shown by name, stakeholder groups with few votes are counted together.
+"""Suppression of small counts, which could reveal how individuals voted.
 
-How many of each stakeholder group voted is always shown. What they voted is hidden where so few did that it could
-show who voted what. It cannot be worked out from the total either.
+The number who voted in each stakeholder group is always shown. Groups with few votes are counted together,
+in such a way that their counts cannot be derived from the total either.
 """
 
 from __future__ import annotations
@@ -16,13 +16,14 @@ from commands.polls.rules.results import BallotCount, PollResult, ResultRow
 from commands.polls.rules.verdict import ResultReason
 
 FEW: Final = 5
-"""Fewer votes than this are not anonymous."""
+"""The fewest votes whose totals are considered anonymous."""
 
 
 def how_many_joined(votes: Sequence[int]) -> int:
-    """How many of these stakeholder groups are counted together. `votes` are theirs, the fewest first.
+    """Return how many of the smallest stakeholder groups must be counted together.
 
-    If they have too few votes even together, the next one joins them.
+    `votes` holds the number of votes in each group, in ascending order. If the small groups have too few
+    votes even together, the next smallest group is added.
     """
     size = sum(number < FEW for number in votes)
     while 0 < size < len(votes) and sum(votes[:size]) < FEW:
@@ -31,43 +32,47 @@ def how_many_joined(votes: Sequence[int]) -> int:
 
 
 def merged(lines: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...], ResultRow | None]:
-    """The lines of a result without the counts of small stakeholder groups, and a line for these groups together.
-    With too few votes in all, only the total is left."""
-    voted = sorted(
-        (line for line in lines if line.voted), key=lambda line: (line.voted, line.stakeholder or "")
-    )
-    small = voted[: how_many_joined([line.voted for line in voted])]
+    """Withhold the counts of small stakeholder groups and combine them in one row.
+
+    If there are too few votes overall, the combined row is simply the total.
+
+    Returns:
+        All rows, and the combined row or None if nothing was withheld.
+    """
+    voted = sorted((row for row in lines if row.voted), key=lambda row: (row.voted, row.stakeholder or ""))
+    small = voted[: how_many_joined([row.voted for row in voted])]
     if not small:
         return tuple(lines), None
-    shown = tuple(replace(line, counts=(), withheld=True) if line in small else line for line in lines)
+    shown = tuple(replace(row, counts=(), withheld=True) if row in small else row for row in lines)
     counts: Counter[str] = Counter()
-    for line in small:
-        for choice, number in line.counts:
+    for row in small:
+        for choice, number in row.counts:
             counts[choice] += number
-    together = ResultRow(
+    merged_row = ResultRow(
         "",
-        seats=sum(line.seats for line in small),
-        available=sum(line.available for line in small),
-        voted=sum(line.voted for line in small),
+        seats=sum(row.seats for row in small),
+        available=sum(row.available for row in small),
+        voted=sum(row.voted for row in small),
         counts=tuple(counts.items()),
     )
-    return shown, together
+    return shown, merged_row
 
 
 def without_small_numbers(result: PollResult) -> PollResult:
-    """The result of a poll by name as a public page shows it."""
-    lines, together = merged(result.lines)
-    if together is None:
+    """Return the result of a recorded vote with small counts withheld, for display on a public page."""
+    rows, merged_row = merged(result.lines)
+    if merged_row is None:
         return result
-    hidden = {line.stakeholder for line in lines if line.withheld}
+    hidden = {row.stakeholder for row in rows if row.withheld}
     verdict = result.verdict
     if verdict.case is ResultReason.GROUPS_AGAINST and not hidden.isdisjoint(verdict.groups):
-        # "Yes: 3. No: 1." beside a turnout of three and one would tell in which of them the majority was missing.
+        # Totals of 3 yes and 1 no, beside turnouts of three and one, would reveal which group lacked a
+        # majority.
         verdict = replace(verdict, groups=(), yes=0, no=0, abstained=0)
         overall = replace(result.overall, counts=(), withheld=True)
-        lines = tuple(replace(line, counts=(), withheld=True) if line.voted else line for line in lines)
-        return replace(result, lines=lines, merged=None, overall=overall, verdict=verdict)
-    return replace(result, lines=lines, merged=together, verdict=verdict)
+        rows = tuple(replace(row, counts=(), withheld=True) if row.voted else row for row in rows)
+        return replace(result, lines=rows, merged=None, overall=overall, verdict=verdict)
+    return replace(result, lines=rows, merged=merged_row, verdict=verdict)
 
 
 def can_show_count(rules: PollRules, result: PollResult) -> bool:
@@ -76,7 +81,10 @@ def can_show_count(rules: PollRules, result: PollResult) -> bool:
 
 
 def published(rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
-    """All votes without names and stakeholder groups, in an order that says nothing. Empty if they are too few."""
+    """List each stored choice with its number of ballots, sorted so that the order reveals nothing.
+
+    Names and stakeholder groups are omitted. The list is empty if there are too few ballots to be anonymous.
+    """
     votes: Counter[str] = Counter()
     for row in rows:
         votes[row.choice] += row.ballots

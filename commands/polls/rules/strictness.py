@@ -1,4 +1,4 @@
-"""Whether rules ask for less than others: a poll may be stricter than its charter, never weaker."""
+"""Comparison of a poll's rules with its charter. A poll may be stricter than the charter, but never weaker."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from commands.polls.rules.thresholds import Threshold
 
 
 def loosened(rules: PollRules, charter: PollRules) -> tuple[str, ...]:
-    """The fields in which `rules` ask for less than `charter`. Of another method it is only `method`."""
+    """List the fields in which `rules` are weaker than `charter`, or just `method` if the methods differ."""
     if rules.method is not charter.method:
         return ("method",)
     return tuple(
-        name for name, weaker in _WEAKER.items() if weaker(getattr(rules, name), getattr(charter, name))
+        name for name, is_weaker in _WEAKER.items() if is_weaker(getattr(rules, name), getattr(charter, name))
     )
 
 
@@ -34,9 +34,9 @@ _WEAKER: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
     "houses": ne,
     "least": lt,
     "most_against": gt,
-    "most_opposed": lambda mine, theirs: theirs > 0 and not 0 < mine <= theirs,
+    "most_opposed": lambda proposed, required: required > 0 and not 0 < proposed <= required,
     "most_abstaining": gt,
     "roll_quorum": _laxer,
-    "cap": lambda mine, theirs: theirs > 0 and not 0 < mine <= theirs,
+    "cap": lambda proposed, required: required > 0 and not 0 < proposed <= required,
     "ratio": lt,
 }

@@ -1,4 +1,4 @@
-"""Thresholds and quorums, as people type them."""
+"""Parsing of the thresholds and quorums that users enter."""
 
 from fractions import Fraction
 from typing import Final
@@ -10,11 +10,16 @@ from commands.polls.rules.thresholds import Threshold, read_share
 
 
 def read_threshold(typed: str) -> str:
-    """The text itself, which has to be a threshold, one for each house, or a ratio to a default answer: of
-    what depends on the method. Raises ValueError."""
-    for read in (Threshold.parse, read_ways, parse_ratio):
+    """Return the text unchanged if it is a threshold, a set of house thresholds or a supermajority ratio.
+
+    Which of these applies depends on the voting method, so the text is interpreted later.
+
+    Raises:
+        ValueError: The text is none of them.
+    """
+    for parse in (Threshold.parse, read_ways, parse_ratio):
         try:
-            read(typed)
+            parse(typed)
         except ValueError:
             continue
         return typed
@@ -22,11 +27,16 @@ def read_threshold(typed: str) -> str:
 
 
 def read_quorum(typed: str) -> Fraction | int | Threshold:
-    """A number of people, a share of them, or more than a share: "majority", ">1/2". "1" is the share of all. Raises
-    ValueError."""
-    people = compile_localized(_PEOPLE).fullmatch(typed.casefold().strip())
-    if people and typed.strip() != "1":
-        return int(people[1])
+    """Parse a quorum as a number of voters, a share, or a threshold such as "majority" or ">1/2".
+
+    A bare "1" is the share, meaning everyone.
+
+    Raises:
+        ValueError: The text is none of them.
+    """
+    match = compile_localized(_PEOPLE).fullmatch(typed.casefold().strip())
+    if match and typed.strip() != "1":
+        return int(match[1])
     try:
         return read_share(typed)
     except ValueError:

@@ -1,7 +1,7 @@
-"""How much is enough, as exact fractions.
+"""Voting thresholds, as exact fractions.
 
-Bodies differ in what they divide by. GNSO takes all seats, Robert's Rules yes + no. So each threshold says what it is
-of.
+Bodies differ in the denominator: the GNSO Council uses all seats (GNSO Operating Procedures, section 4.5),
+and Robert's Rules uses the votes for and against. Each threshold therefore names its base.
 """
 
 from __future__ import annotations
@@ -15,33 +15,33 @@ from typing import Final
 from bot.frozen import frozen
 from bot.i18n.input_words import compile_localized, keyword_set, to_english_keywords
 
-_LONGEST: Final = 64  # characters of typed text that are looked at; longer is malformed
-_FINEST: Final = 10**12  # denominators stay below this, so that what is written can be read again
+_LONGEST: Final = 64  # Longer input is rejected as malformed.
+_FINEST: Final = 10**12  # Ensures that a formatted fraction can be parsed again.
 _HALF: Final = Fraction(1, 2)
 
 
 class ThresholdBase(StrEnum):
-    """What the votes in favour are divided by."""
+    """The denominator of a threshold."""
 
     CAST = "cast"
     """All ballots, abstentions included."""
     VOTING = "voting"
-    """Ballots that take a side: yes + no; those that name an option."""
+    """Ballots that take a side or name an option. Abstentions are excluded, as in Robert's Rules."""
     ROLL = "roll"
-    """Everyone on the roll: abstention, absence and silence all count as not in favour (as in the GNSO)."""
+    """All eligible voters, so that abstention and absence count as not in favour, as in the GNSO Council."""
 
 
 class FractionFault(StrEnum):
-    """What is wrong with a fraction that was typed."""
+    """The reason why a threshold or quorum is invalid."""
 
     SYNTAX = "syntax"
-    """Not a fraction, a percentage or one of the words."""
+    """The text is not a fraction, a percentage or a recognised word."""
     RANGE = "range"
-    """A fraction, but of more than all or of less than nothing, or one that nothing or everything meets."""
+    """The value is outside 0 to 1, or is a threshold that every count or no count would meet."""
 
 
 class BadFraction(ValueError):
-    """A threshold or a quorum that cannot be read: what was `typed`, and its `fault`."""
+    """A threshold or quorum that cannot be parsed, with the offending text and an error code."""
 
     def __init__(self, typed: str, fault: FractionFault) -> None:
         super().__init__(f"{fault}: {typed[:_LONGEST]!r}")
@@ -51,9 +51,10 @@ class BadFraction(ValueError):
 
 @frozen
 class Threshold:
-    """At least this `fraction` of the base, or more than it when `strict`.
+    """The share of a base that must vote in favour: at least `fraction`, or more than it if `strict`.
 
-    No votes never meet it, and all votes always do. So "at least 0" and "more than 1" raise `ValueError`.
+    Zero votes never meet a threshold and a unanimous vote always does, so "at least 0" and "more than 1"
+    raise `ValueError`.
     """
 
     fraction: Fraction
@@ -65,29 +66,32 @@ class Threshold:
             raise ValueError(f"no such threshold: {self}")
 
     def needed(self, base: int) -> int:
-        """The fewest votes in favour that meet this against `base` ballots or seats, and at least 1."""
-        parts, rest = divmod(self.fraction.numerator * base, self.fraction.denominator)
-        return max(1, parts + (1 if self.strict or rest else 0))
+        """Return the fewest votes in favour, at least 1, that meet the threshold out of `base` ballots or seats."""
+        quotient, remainder = divmod(self.fraction.numerator * base, self.fraction.denominator)
+        return max(1, quotient + (1 if self.strict or remainder else 0))
 
     def met(self, votes: int, base: int) -> bool:
-        """Whether `votes` in favour are enough against `base` ballots or seats."""
+        """Return whether `votes` in favour out of `base` meet the threshold. A base of 0 never does."""
         return base > 0 and votes >= self.needed(base)
 
     def implies(self, other: Threshold) -> bool:
-        """Whether every count that meets this also meets `other`. A larger base is stricter."""
-        harder = (self.fraction, self.strict) >= (other.fraction, other.strict)
-        return harder and _WIDTH[self.of] >= _WIDTH[other.of]
+        """Return whether every count that meets this threshold also meets `other`. A wider base is stricter."""
+        is_as_high = (self.fraction, self.strict) >= (other.fraction, other.strict)
+        return is_as_high and _WIDTH[self.of] >= _WIDTH[other.of]
 
     def __str__(self) -> str:
-        """The canonical form, which `parse` reads back: `>1/2 of voting`, `>=2/3 of roll`."""
+        """Return the canonical form, such as `>=2/3 of roll`, which `parse` accepts."""
         return f"{'>' if self.strict else '>='}{self.fraction} of {self.of}"
 
     @classmethod
     def parse(cls, typed: str, of: ThresholdBase = ThresholdBase.VOTING) -> Threshold:
-        """Reads `2/3`, `60%`, `>1/2`, `>=2/3 of roll`, `majority`, `unanimity`. Without a base it is of `of`.
+        """Parse a threshold such as `2/3`, `60%`, `>1/2`, `>=2/3 of roll`, `majority` or `unanimity`.
 
-        A bare fraction means at least that, as in Robert's two thirds. A bare half means more than half, since a tie
-        loses. Raises `BadFraction`.
+        A bare fraction means "at least", as in the two-thirds vote of Robert's Rules. A bare half means
+        "more than half", because a tie loses.
+
+        Raises:
+            InvalidFractionError: The text is malformed or out of range.
         """
         amount = _plain(typed)
         match = re.fullmatch(_FIGURES, amount) or compile_localized(_THRESHOLD).fullmatch(amount)
@@ -106,7 +110,11 @@ class Threshold:
 
 
 def read_share(typed: str) -> Fraction:
-    """Read a quorum, a share from 0 to 1: `1/3`, `50%`, `0.5`. Raises `BadFraction`."""
+    """Parse a share from 0 to 1, such as `1/3`, `50%` or `0.5`.
+
+    Raises:
+        InvalidFractionError: The text is malformed or out of range.
+    """
     share = _fraction(typed, _plain(typed))
     if not is_share(share):
         raise BadFraction(typed, FractionFault.RANGE)
@@ -114,7 +122,7 @@ def read_share(typed: str) -> Fraction:
 
 
 def is_share(value: Fraction) -> bool:
-    """Whether this is a share from 0 to 1 that can be written and read again."""
+    """Return whether a fraction is from 0 to 1, with a denominator small enough to be parsed again."""
     return 0 <= value <= 1 and value.denominator < _FINEST
 
 
@@ -132,30 +140,30 @@ _SHARES: Final = {
 """Shares in words, without their articles."""
 _ARTICLE: Final = r"(?:{a}n?|one|{the}) "
 _FIGURES: Final = r"(>=|>|≥|) ?([0-9][0-9/.,%⁄]*)(?: of (cast|voting|roll))?"
-"""Without a word of any language, as it is stored."""
+"""The stored form, which needs no translated keywords."""
 _THRESHOLD: Final = r"(>=|>|≥|{more than}|over|{at least}|) ?(.+?)(?: majority)?(?: of (cast|voting|roll))?"
 _RATIO: Final = r"([0-9]{1,12}) ?[/⁄] ?([0-9]{1,12})"
 _DECIMAL: Final = r"([0-9]{1,6}(?:[.,][0-9]{1,6})?) ?(%?)"
 
 MAJORITY: Final = Threshold(_HALF, strict=True)
-"""Strictly more than half of yes + no: the default."""
+"""A simple majority: more than half of the votes for and against (Robert's Rules). This is the default."""
 
 
 def _plain(typed: str) -> str:
-    """Lower case, one blank at a time, `½` as `1⁄2`; text that is too long reads as nothing."""
+    """Normalise case, whitespace and characters such as `½`. Overlong text becomes "", which is invalid."""
     return " ".join(unicodedata.normalize("NFKC", typed).casefold().split()) if len(typed) <= _LONGEST else ""
 
 
 def _fraction(typed: str, amount: str) -> Fraction:
-    """The exact value of `2/3`, `66.7%`, `0.6` or `two thirds`. Raises `BadFraction` about what was `typed`."""
+    """Parse an `amount` such as `2/3`, `66.7%`, `0.6` or `two thirds`. Errors quote the original `text`."""
     words = compile_localized(_ARTICLE).sub("", amount.replace("-", " "), count=1)
-    if known := [_SHARES[each] for each in (words, *to_english_keywords(words)) if each in _SHARES]:
-        return known[0]
+    if named := [_SHARES[word] for word in (words, *to_english_keywords(words)) if word in _SHARES]:
+        return named[0]
     if ratio := re.fullmatch(_RATIO, amount):
-        over, under = int(ratio[1]), int(ratio[2])
-        if under == 0:
+        numerator, denominator = int(ratio[1]), int(ratio[2])
+        if denominator == 0:
             raise BadFraction(typed, FractionFault.RANGE)
-        return Fraction(over, under)
+        return Fraction(numerator, denominator)
     if decimal := re.fullmatch(_DECIMAL, amount):
         return Fraction(decimal[1].replace(",", ".")) / (100 if decimal[2] else 1)
     raise BadFraction(typed, FractionFault.SYNTAX)

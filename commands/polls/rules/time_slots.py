@@ -1,6 +1,6 @@
-"""A time to meet: who has to get up at night, and which moment shares that burden.
+"""Selection of a meeting time that shares the burden of night-time hours fairly between regions.
 
-Night is from 22:00 to 07:00 on the clock of the person who answered. It is told by region, never by person.
+Night is from 22:00 to 07:00 in each respondent's time zone. It is reported in aggregate, never by person.
 """
 
 from __future__ import annotations
@@ -18,22 +18,24 @@ from commands.polls.rules.results import PollResult, Slot
 from commands.polls.rules.scores import parse_scores
 from commands.polls.rules.verdict import ResultReason
 
-NIGHT, MORNING = 22, 7
+NIGHT: Final = 22
+MORNING: Final = 7
 STAMP: Final = "%Y-%m-%dT%H:%MZ"
-"""How a moment is written as an option: it means one instant, and sorts by time."""
+"""The format of a time slot stored as a poll option. It is in UTC and sorts chronologically."""
 
 
 def stamp_of(at: date) -> str:
-    """A moment as an option; or a whole day, which is the same day for readers in each zone."""
+    """Format a datetime (in UTC) or a date as a poll option. A date is the same in every time zone."""
     return f"{at.astimezone(UTC):{STAMP}}" if isinstance(at, datetime) else at.isoformat()
 
 
 def is_day(stamp: str) -> bool:
+    """Return whether a stored time slot is a date without a time."""
     return "T" not in stamp
 
 
 def moment(stamp: str) -> datetime:
-    """Of a whole day, its noon in UTC."""
+    """Parse a stored time slot into a UTC datetime. An all-day slot gives noon."""
     if is_day(stamp):
         return datetime.combine(date.fromisoformat(stamp), time(12), UTC)
     return datetime.strptime(stamp, STAMP).replace(tzinfo=UTC)
@@ -41,7 +43,7 @@ def moment(stamp: str) -> datetime:
 
 @frozen
 class Answer:
-    """What somebody answered. `region` and `zone` are where they live."""
+    """One voter's stored choice in a scheduling poll, with their region and time zone."""
 
     region: str
     zone: str
@@ -49,7 +51,7 @@ class Answer:
 
 
 def is_unsocial(at: datetime) -> bool:
-    """Whether a clock that shows this is in an unsocial hour."""
+    """Return whether a local time is between 22:00 and 07:00."""
     return at.hour >= NIGHT or at.hour < MORNING
 
 
@@ -59,45 +61,53 @@ def suggest(
     answers: Iterable[Answer],
     clock: Callable[[datetime, str], datetime],
 ) -> PollResult:
-    """The result with the moment that is suggested. `clock` shows an instant in a zone.
+    """Return the result with each slot's availability and the suggested slot added.
 
-    Only moments count that at least half of those who answered can make, or anybody where there is none. Among them it
-    is the one that
+    The candidates are the slots that at least half of the respondents can or may attend or, failing that,
+    that anyone can. They are compared by these criteria, in order:
 
-    - burdens the smallest share of people in its most burdened region,
-    - burdens the fewest people,
-    - suits the most people, then perhaps suits the most, and
-    - is the earliest.
+    - the smallest share of respondents at night in the worst-affected region,
+    - the fewest respondents at night,
+    - the most who can attend, then the most who may attend,
+    - the position on the ballot.
+
+    `to_local_time` converts a datetime to a named time zone.
     """
-    people = tuple(answers)
-    if not people:
+    respondents = tuple(answers)
+    if not respondents:
         return result
-    times = [_slot(f"#{number}", stamp, people, clock) for number, stamp in enumerate(options, 1)]
-    possible = [each for each in times if each[0].yes + each[0].maybe]
-    half = [each for each in possible if 2 * (each[0].yes + each[0].maybe) >= len(people)]
-    best = min(half or possible, key=_burden, default=None)
-    answers_of = ((best[0].option, best[0].yes + best[0].maybe),) if best else ()
-    verdict = replace(result.verdict, case=ResultReason.TIME, answers=answers_of)
-    return replace(result, verdict=verdict, slots=tuple(slot for slot, _ in times))
+    candidates = [
+        _slot(f"#{number}", slot_key, respondents, clock) for number, slot_key in enumerate(options, 1)
+    ]
+    possible = [candidate for candidate in candidates if candidate[0].yes + candidate[0].maybe]
+    well_attended = [
+        candidate for candidate in possible if 2 * (candidate[0].yes + candidate[0].maybe) >= len(respondents)
+    ]
+    best = min(well_attended or possible, key=_burden, default=None)
+    suggestion = ((best[0].option, best[0].yes + best[0].maybe),) if best else ()
+    verdict = replace(result.verdict, case=ResultReason.TIME, answers=suggestion)
+    return replace(result, verdict=verdict, slots=tuple(slot for slot, _ in candidates))
 
 
 def _slot(
     option: str, stamp: str, answers: Sequence[Answer], clock: Callable[[datetime, str], datetime]
 ) -> tuple[Slot, Fraction]:
-    """The moment, and how large a share of the most burdened region has night then."""
-    people: Counter[str] = Counter()
-    burdened: Counter[str] = Counter()
-    marks: Counter[int] = Counter()
-    zones = {answer.zone for answer in answers}
-    unsocial = {zone: not is_day(stamp) and is_unsocial(clock(moment(stamp), zone)) for zone in zones}
-    for answer in answers:
-        people[answer.region] += 1
-        burdened[answer.region] += unsocial[answer.zone]
-        marks[parse_scores(VotingMethod.AVAILABILITY, answer.choice).get(option, 0)] += 1
-    worst = max(Fraction(burdened[region], people[region]) for region in people)
-    return Slot(option, marks[2], marks[1], burdened.total()), worst
+    """Return a slot's availability, and the share of the worst-affected region for which it is at night."""
+    respondents: Counter[str] = Counter()
+    at_night: Counter[str] = Counter()
+    ratings: Counter[int] = Counter()
+    timezones = {response.zone for response in answers}
+    is_night = {
+        timezone: not is_day(stamp) and is_unsocial(clock(moment(stamp), timezone)) for timezone in timezones
+    }
+    for response in answers:
+        respondents[response.region] += 1
+        at_night[response.region] += is_night[response.zone]
+        ratings[parse_scores(VotingMethod.AVAILABILITY, response.choice).get(option, 0)] += 1
+    worst_share = max(Fraction(at_night[region], respondents[region]) for region in respondents)
+    return Slot(option, ratings[2], ratings[1], at_night.total()), worst_share
 
 
 def _burden(time: tuple[Slot, Fraction]) -> tuple[Fraction, int, int, int]:
-    slot, worst = time
-    return worst, slot.unsocial, -slot.yes, -slot.maybe
+    slot, worst_share = time
+    return worst_share, slot.unsocial, -slot.yes, -slot.maybe

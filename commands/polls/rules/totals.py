@@ -1,4 +1,4 @@
-"""The votes of each line of a result, added up by answer."""
+"""Aggregation of ballot counts into result rows, overall and by stakeholder group."""
 
 from __future__ import annotations
 
@@ -24,38 +24,41 @@ def overall(
     rows: Sequence[BallotCount],
     apart: Apart,
 ) -> ResultRow:
-    """All together. A secret poll with a single vote shows no counts, and neither does one with few votes that decides
-    nothing."""
-    everybody = roll_total(roll)
-    needed = max(votes_needed(rules.quorum, everybody.available), LEAST_SECRET if rules.secret else 0)
-    needed = max(needed, rules.roll_quorum.needed(everybody.seats) if rules.roll_quorum else 0)
-    line = _line(rules, options, None, everybody, needed, rows)
-    turnout = votes_that_decide(rules.turnout, everybody.seats, apart)
-    if rules.secret and 0 < line.voted < max(LEAST_SECRET, min(turnout, FEW)):
-        line = replace(line, counts=(), withheld=True)
-    return replace(line, turnout=turnout)
+    """Add up the ballots of all voters and calculate the quorums.
+
+    A secret poll's counts are withheld if it has a single vote, or too few votes to be either binding or anonymous.
+    """
+    total = roll_total(roll)
+    quorum = max(votes_needed(rules.quorum, total.available), LEAST_SECRET if rules.secret else 0)
+    quorum = max(quorum, rules.roll_quorum.needed(total.seats) if rules.roll_quorum else 0)
+    row = _line(rules, options, None, total, quorum, rows)
+    decision_quorum = votes_that_decide(rules.turnout, total.seats, apart)
+    if rules.secret and 0 < row.voted < max(LEAST_SECRET, min(decision_quorum, FEW)):
+        row = replace(row, counts=(), withheld=True)
+    return replace(row, turnout=decision_quorum)
 
 
 def by_group(
     rules: PollRules, options: Sequence[str], roll: Sequence[RollSize], rows: Sequence[BallotCount]
 ) -> tuple[ResultRow, ...]:
-    """One line for each stakeholder group. Nothing is asked of people without one.
+    """Add up the ballots of each stakeholder group. No group quorum applies to voters without a group.
 
-    Raises `ValueError` for votes of a group that is not on the roll, and for more votes than seats.
+    Raises:
+        ValueError: A ballot's group is not on the roll, or a group has more ballots than voters.
     """
     by_stakeholder: dict[str, list[BallotCount]] = {size.stakeholder: [] for size in roll}
-    for row in rows:
-        if row.stakeholder not in by_stakeholder:
-            raise ValueError(f"not on the roll: {row}")
-        by_stakeholder[row.stakeholder].append(row)
-    lines = []
+    for count in rows:
+        if count.stakeholder not in by_stakeholder:
+            raise ValueError(f"not on the roll: {count}")
+        by_stakeholder[count.stakeholder].append(count)
+    group_rows = []
     for size in roll:
-        needed = votes_needed(rules.group_quorum, size.available) if size.stakeholder else 0
-        line = _line(rules, options, size.stakeholder, size, needed, by_stakeholder[size.stakeholder])
-        if line.voted > line.seats:
-            raise ValueError(f"more votes than seats: {line}")
-        lines.append(line)
-    return tuple(lines)
+        quorum = votes_needed(rules.group_quorum, size.available) if size.stakeholder else 0
+        group_row = _line(rules, options, size.stakeholder, size, quorum, by_stakeholder[size.stakeholder])
+        if group_row.voted > group_row.seats:
+            raise ValueError(f"more votes than seats: {group_row}")
+        group_rows.append(group_row)
+    return tuple(group_rows)
 
 
 def _line(
@@ -86,15 +89,15 @@ def _line(
 
 
 def columns(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
-    """What the lines of a poll count: its answers, or who can and who perhaps can at a moment."""
-    known = list_choices(rules, options)
+    """List the keys that a result row counts: the choices, or a yes and a maybe key for each time slot."""
+    choices = list_choices(rules, options)
     if rules.method is VotingMethod.AVAILABILITY:
-        return tuple(f"{pick}={mark}" for pick in known for mark in ("yes", "maybe"))
-    return known
+        return tuple(f"{option_key}={rating}" for option_key in choices for rating in ("yes", "maybe"))
+    return choices
 
 
 def added_by(method: VotingMethod, choice: str) -> dict[str, int]:
-    """What a vote with this stored choice adds to each column."""
+    """Return the amount that one ballot with this stored choice adds to each result column."""
     match method.traits.form:
         case BallotType.RANKING:
             first = tiers_of(choice)[:1]
@@ -108,15 +111,18 @@ def added_by(method: VotingMethod, choice: str) -> dict[str, int]:
 
 
 def _loudness(counts: dict[str, int], voted: int) -> dict[str, int]:
-    """How loud a hum was for each option, from 1 to 3. It says nothing about single people."""
+    """Reduce each option's hum to a volume from 1 to 3, which reveals nothing about individuals."""
     if voted < FEW:
         return {}
-    loudest = voted * (len(LEVELS[VotingMethod.HUM]) - 1)
-    return {pick: 1 + (3 * loud >= loudest) + (3 * loud > 2 * loudest) for pick, loud in counts.items()}
+    max_volume = voted * (len(LEVELS[VotingMethod.HUM]) - 1)
+    return {
+        option_key: 1 + (3 * volume >= max_volume) + (3 * volume > 2 * max_volume)
+        for option_key, volume in counts.items()
+    }
 
 
 def rankings(rules: PollRules, rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
-    """The rankings that count, and how often each was cast."""
+    """Return each distinct ranking with its number of ballots, after applying the affiliation cap."""
     counted: Counter[str] = Counter()
     for row in capped(rows, rules.cap):
         counted[row.choice] += row.ballots

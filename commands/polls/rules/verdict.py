@@ -1,4 +1,4 @@
-"""The one reason that a card gives for a result: which case it is, and its numbers. `views` puts it in words."""
+"""The reason for a poll's result and the figures that explain it. `commands.polls.views` renders them."""
 
 from __future__ import annotations
 
@@ -8,56 +8,55 @@ from bot.frozen import frozen
 
 
 class ResultReason(StrEnum):
-    """What came out. Each names the fields of `Verdict` that its sentence needs."""
+    """The reason for a poll's result. Each member's description names the `Verdict` fields that explain it."""
 
     NOBODY_VOTED = "nobody voted"
     QUORUM = "quorum"
-    """`voted` of `seats` voted, `needed` were needed."""
+    """`voted` of `seats` voted, and the quorum is `needed`."""
     POSTPONED = "postponed"
-    """`abstained` of `voted` abstained, which is too many."""
+    """`abstained` of `voted` abstained, which exceeds the limit."""
     WITHHELD = "withheld"
-    """`voted` of `seats` voted in secret, and `needed` decide."""
+    """`voted` of `seats` voted in secret, too few to show the counts. The decision quorum is `needed`."""
     GROUP_QUORUM = "quorum of stakeholder groups"
-    """Too few votes from `groups`."""
+    """The stakeholder groups in `groups` did not reach their quorum."""
     TOO_FEW_GROUPS = "too few stakeholder groups"
-    """`voted_groups` voted, `needed` were needed."""
+    """`voted_groups` stakeholder groups voted, and `needed` are required."""
     OBJECTED = "objected"
-    """`yes` agreed, and `objections` are open."""
+    """`yes` agreed, but `objections` objections are open."""
     BLOCKED = "blocked"
-    """`objections` people stand on the steps of a scale that stop a proposal."""
+    """`objections` voters chose a blocking step of the scale."""
     GROUPS_AGAINST = "stakeholder groups against"
-    """`yes`, `no`. Not enough agreed in `missed` of `asked` stakeholder groups, by name in `groups`."""
+    """`missed` of `asked` stakeholder groups, named in `groups`, did not meet the threshold."""
     THRESHOLD = "threshold"
-    """`yes`, `no`, and `needed` yes were needed."""
+    """`yes` voted in favour and `no` against, and `needed` votes in favour are required."""
     MINORITY = "minority"
-    """`yes`, `no`: the numbers say it."""
+    """With `yes` in favour and `no` against, there is no majority or too much opposition."""
     NOT_ENOUGH = "not enough"
-    """The first of `answers` led, and `needed` votes were needed."""
+    """The first of `answers` leads, but has fewer than the `needed` votes."""
     TIE = "tie"
-    """`answers` share the lead."""
+    """The options in `answers` tie for the lead."""
     PASSED = "passed"
-    """`yes`, `no`, `abstained`."""
+    """The motion is carried with `yes` in favour, `no` against and `abstained` abstentions."""
     AGREED = "agreed"
     """No objection is open. `yes` agreed, `settled` objections were resolved, `overruled` were overruled."""
     MOST_VOTES = "most votes"
-    """`answers` with their votes, the winner first."""
+    """`answers` lists the options with their votes, winner first."""
     MOST_POINTS = "most points"
-    """`answers` with their points, the winner first."""
+    """`answers` lists the options with their points, winner first."""
     RANKED = "ranked"
-    """`answers` in the order of the count, the first `winners` of them elected."""
+    """`answers` lists the options in order, of which the first `winners` are elected."""
     DEFAULT = "default answer"
-    """By Debian's rule no answer holds against the last one. `preferred` says how each did; `needed` had to prefer one
-    to it."""
+    """Debian method: the default option won. `preferred` compares each option with it."""
     TIME = "time"
-    """The first of `answers` suits so many of `voted`. Without answers, no time suits anybody."""
+    """`answers` holds the suggested slot and how many of `voted` can attend. It is empty if nobody can attend."""
     PARTS = "parts"
-    """`yes` of `asked` parts passed. Each tells its own reason."""
+    """`yes` of `asked` items passed. Each item has its own verdict."""
     GRADED = "graded"
-    """`answers` are the titles of the best parts, with a hundred times their average."""
+    """`answers` lists the titles of the top items with their average scores, in hundredths."""
     NONE_APPROVED = "none approved"
     """No candidate of an uncontested election has enough approvals."""
     TO_DECLARE = "to declare"
-    """Votes inform, and a person declares the outcome."""
+    """The votes are only informative, and a person determines the outcome."""
 
 
 TOO_FEW = (
@@ -68,52 +67,63 @@ TOO_FEW = (
     ResultReason.GROUP_QUORUM,
     ResultReason.TOO_FEW_GROUPS,
 )
+"""The reasons that leave a poll without a result because participation was insufficient."""
 
 
 @frozen(kw_only=True)
 class Verdict:
-    """The first reason that applies. Numbers that a case does not need are there all the same."""
+    """The first reason that applies to a poll's result, with the figures that explain it.
+
+    Fields that are irrelevant to the reason may still be set. The field names are the keys of the stored JSON.
+    """
 
     case: ResultReason
     voted: int
     seats: int
+    """The number of eligible voters."""
     yes: int
-    """In favour: yes, agree, or the steps of a scale that support."""
+    """The votes in favour: yes, agree, or a supporting step of a scale."""
     no: int
-    """Took a side, and are not in favour."""
+    """The votes that take a side and are not in favour."""
     abstained: int
     needed: int = 0
     objections: int = 0
     settled: int = 0
+    """The number of resolved objections."""
     overruled: int = 0
     voted_groups: int = 0
     groups: tuple[str, ...] = ()
-    """The stakeholder groups that missed something, if their names may be told."""
+    """The stakeholder groups that missed a quorum or threshold, if they may be named."""
     missed: int = 0
+    """The number of stakeholder groups that missed a quorum or threshold."""
     asked: int = 0
-    """Stakeholder groups that were asked for support: those in which somebody took a side."""
+    """The number of stakeholder groups that had to meet the threshold, or the number of items."""
     by_majority: bool = True
-    """Whether a majority was asked of them, and no more."""
+    """Whether the group threshold is a simple majority."""
     answers: tuple[tuple[str, int | None], ...] = ()
-    """Answers in their stored form (`#2`), each with its votes or points; None where a ranking gives none."""
+    """Option keys such as `#2`, each with its votes or points, or None in a ranked poll."""
     preferred: tuple[tuple[str, int, int], ...] = ()
-    """By Debian's rule: how many prefer each answer to the last one, and how many the other way round."""
+    """Debian method: each option with the ballots that rank it above and below the default option."""
     winners: int = 0
+    """The number of leading entries in `answers` that won."""
     equal: tuple[str, ...] = ()
-    """Answers of a ranking that did not win, and are as good as the one before them."""
+    """The unelected options that rank equally with the option listed before them."""
     passed_over: tuple[str, ...] = ()
-    """Answers of a ranking that would have won but for a seat limit."""
+    """The options that would have been elected but for a seat limit."""
     drawn: bool = False
     """Whether a public draw broke a tie."""
 
     @property
     def no_result(self) -> bool:
-        """Whether too few took part for any result."""
+        """Whether participation was insufficient for any result."""
         return self.case in TOO_FEW
 
     @property
     def decides(self) -> bool:
-        """Whether it is an answer, yes or no: a tie is none, and neither is a search for a time that suits nobody."""
+        """Whether the question was settled either way.
+
+        It was not if there is no result, a tie, or no meeting time that anyone can attend.
+        """
         return not (
             self.no_result
             or self.case is ResultReason.TIE

@@ -1,4 +1,4 @@
-"""TODO."""
+"""The events that polls contribute to calendar feeds."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from storage.session import UnitOfWork
 
 
 def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    """The deadline of each poll: moved when it closed early, cancelled when it was withdrawn."""
+    """Yield a calendar event for each poll's deadline. Closing early moves it, and cancelling cancels it."""
     for poll in reporting.with_deadline(tx, group_id, since):
-        closed = poll.ended_at if poll.state == PollStatus.CLOSED else None
+        closed_at = poll.ended_at if poll.state == PollStatus.CLOSED else None
         yield CalendarEvent(
             uid=poll.key,
             sequence=poll.entries - 1,
             title=Text("{poll} closes: {question}", poll=Code(poll.short), question=poll.question),
-            starts=min(closed or poll.closes_at, poll.closes_at),
+            starts=min(closed_at or poll.closes_at, poll.closes_at),
             changed=poll.changed_at,
             began=poll.opens_at,
             cancelled=poll.state == PollStatus.WITHDRAWN,

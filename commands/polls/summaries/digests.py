@@ -1,4 +1,4 @@
-"""TODO."""
+"""The lines that polls contribute to digests and meeting agendas."""
 
 from __future__ import annotations
 
@@ -18,22 +18,23 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 MOST: Final = 100
-"""Polls that are listed."""
 
 
 def decided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Polls that are over, with what came out."""
+    """List the polls of the period in which the group adopted or rejected something."""
     return _ended(context, SummarySection.DECIDED)
 
 
 def undecided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Those without an answer. To coordinators, too few votes are something that needs care."""
+    """List the polls of the period that ended without an answer. Too few votes are urgent for coordinators."""
     return _ended(context, SummarySection.UNDECIDED)
 
 
 def _ended(context: SummaryContext[UnitOfWork], section: SummarySection) -> Iterable[SummaryItem]:
-    """Also what was declared since, set aside or replaced. Where a person declares the outcome, nothing is said
-    before."""
+    """Yield the polls that ended, or whose outcome was determined, set aside or superseded, in the period.
+
+    A poll whose outcome has yet to be determined is left out.
+    """
     for row in closed.news(context.tx, context.group.id, context.since):
         poll = row.poll
         if poll.asks_everybody and poll.state == PollStatus.CLOSED:
@@ -43,9 +44,9 @@ def _ended(context: SummaryContext[UnitOfWork], section: SummarySection) -> Iter
         is_answered = outcome.adopted is not None
         if section is (SummarySection.DECIDED if is_answered else SummarySection.UNDECIDED):
             text = outcome.full if context.coordinates else outcome.brief
-            at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
+            ended_at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
             yield SummaryItem(
-                at,
+                ended_at,
                 text,
                 title=poll.question,
                 card=(CARD, poll.key),
@@ -59,38 +60,38 @@ def _had_too_few(outcome: PollOutcome) -> bool:
 
 
 def to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """A member reads of those alone on which they can still vote."""
-    member = None if context.coordinates else context.person
-    for poll in reversed(polls.list_polls(context.tx, context.group.id, PollStatus.OPEN, member, MOST)):
+    """Yield the open polls with their deadlines. Members see only those that still need their vote."""
+    person_id = None if context.coordinates else context.person
+    for poll in reversed(polls.list_polls(context.tx, context.group.id, PollStatus.OPEN, person_id, MOST)):
         is_done = (poll.asks_everybody and poll.method != VotingMethod.NAMES) or (
-            member is not None and (poll.place is None or poll.voted)
+            person_id is not None and (poll.place is None or poll.voted)
         )
-        if poll.closes_at > context.now and not is_done:  # Else it is about to be counted.
+        if poll.closes_at > context.now and not is_done:  # A poll past its deadline is about to be counted.
             text = Text("Closes {closes}.", closes=RelativeTime(poll.closes_at))
             if poll.method == VotingMethod.NAMES:
                 text = Text("Stand by {closes}.", closes=RelativeTime(poll.closes_at))
-            about = "" if poll.method == VotingMethod.AVAILABILITY or poll.is_check_in else poll.short
+            subject = "" if poll.method == VotingMethod.AVAILABILITY or poll.is_check_in else poll.short
             yield SummaryItem(
                 poll.closes_at,
                 text,
                 title=poll.question,
                 card=(CARD, poll.key),
-                about=about,
+                about=subject,
                 short=poll.short,
                 opened_at=poll.opens_at,
             )
 
 
 def commented(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """How many comments there are where everybody is asked for them, until each has its answer."""
-    heard = comments.in_group(context.tx, context.group.id)
-    if heard.comments:
-        numbers = Text("{n}, {answered} answered.", n=heard.comments, answered=heard.answered)
+    """Yield the number of public comments and responses, until every comment has a response."""
+    counts = comments.in_group(context.tx, context.group.id)
+    if counts.comments:
+        numbers = Text("{n}, {answered} answered.", n=counts.comments, answered=counts.answered)
         yield SummaryItem(context.now, numbers, label=Text("Comments"))
 
 
 def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For a meeting: polls that ended in a tie, or had too few votes for any result."""
+    """Yield the polls that a meeting should take up, because they were tied or had too few votes."""
     for row in closed.news(context.tx, context.group.id, context.since):
         poll = row.poll
         if poll.state == PollStatus.CLOSED and row.decision is None:
@@ -102,7 +103,7 @@ def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
 
 
 def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Polls that open; and to coordinators, stakeholder groups that are silent."""
+    """Yield the polls that open in the coming period and, for coordinators, the silent stakeholder groups."""
     for poll in reversed(polls.list_polls(context.tx, context.group.id, PollStatus.SCHEDULED, None, MOST)):
         if poll.opens_at <= context.until and not poll.is_check_in:
             text = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))

@@ -1,4 +1,4 @@
-"""TODO."""
+"""Poll results by email, for members who have no chat account and so see no channel."""
 
 from __future__ import annotations
 
@@ -19,11 +19,14 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 FOLLOWING: Final = 3
-"""Actions that are named below a result."""
+"""The number of action items that are listed below a result."""
 
 
 def results(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
-    """Of a public group they are as the public reads them: people forward such e-mails."""
+    """Yield an email update for each result that was announced in the period.
+
+    A public poll's result is given as the public sees it, because people forward these emails.
+    """
     tx, group = context.tx, context.group
     for row in closed.news(tx, group.id, context.since):
         poll = row.poll
@@ -32,11 +35,13 @@ def results(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
         is_public = visibility.is_public(context.registry, group, "poll", poll, context.now)
         outcome = get_outcome(tx, row, public=is_public)
         blocks: tuple[Block, ...] = outcome.blocks
-        if outcome.adopted and (following := action_items.following(tx, group.id, poll.short, FOLLOWING)):
-            blocks += (Paragraph(with_label(Text("What follows:"), join_lines(*map(_action, following)))),)
-        show = make_button(Text("See the result"), "poll show", group.id, poll=poll.key)
+        if outcome.adopted and (follow_ups := action_items.following(tx, group.id, poll.short, FOLLOWING)):
+            blocks += (Paragraph(with_label(Text("What follows:"), join_lines(*map(_action, follow_ups)))),)
+        button = make_button(Text("See the result"), "poll show", group.id, poll=poll.key)
         if row.decision is not None:
-            show = make_button(Text("See the decision"), "decision show", group.id, decision=row.decision.key)
+            button = make_button(
+                Text("See the decision"), "decision show", group.id, decision=row.decision.key
+            )
         yield EmailUpdate(
             key=f"result {poll.key}",
             at=row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at,
@@ -44,7 +49,7 @@ def results(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
             subject=outcome.headline(poll.question),
             gist=outcome.brief,
             blocks=blocks,
-            button=show,
+            button=button,
             group=group.id,
             short=outcome.decision or poll.short,
             poll=poll.short,

@@ -1,4 +1,4 @@
-"""TODO."""
+"""The lines that polls contribute to the minutes of a meeting."""
 
 from __future__ import annotations
 
@@ -19,19 +19,24 @@ from storage.session import UnitOfWork
 
 
 def _told_of(tx: UnitOfWork, group_id: int, short: str) -> Poll | None:
-    number, part = parse_item_id(short, "p")
-    poll = polls.find_by_number(tx, group_id, number, None, part)
+    """Return the poll with a short id, unless it is a check-in, which minutes leave out."""
+    number, item_number = parse_item_id(short, "p")
+    poll = polls.find_by_number(tx, group_id, number, None, item_number)
     return None if poll is None or poll.is_check_in else poll
 
 
 def minutes_of_opened(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    """Build the minutes line for a poll that was opened, or return None if it is not to be minuted.
+
+    The line for a meeting's agreement also gives the outcome, once there is one.
+    """
     poll = _told_of(tx, group_id, short)
     if poll is None or poll.state == PollStatus.WITHDRAWN:
         return None
-    closes = ShortDay(poll.closes_at)
+    deadline = ShortDay(poll.closes_at)
     if poll.agreed_in:
         agreed = with_label(Text("Agreed:"), link_title(end_sentence(poll.question), group_id, short))
-        text = Text("{agreed} Objections until {day}.", agreed=agreed, day=closes)
+        text = Text("{agreed} Objections until {day}.", agreed=agreed, day=deadline)
         if poll.state != PollStatus.CLOSED or pending_outcomes.of(tx, poll.id):
             return MinutesLine(text, short, MeetingOutput.PROPOSAL)
         outcome = _for_minutes(tx, poll)
@@ -40,14 +45,17 @@ def minutes_of_opened(tx: UnitOfWork, group_id: int, short: str, name: str) -> M
     text = Text(
         "{name} asked the members until {day}: {question}",
         name=name_or_erased(name),
-        day=closes,
+        day=deadline,
         question=question,
     )
     return MinutesLine(text, short)
 
 
 def minutes_of_closed(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
-    """Where a person declares the outcome, that is told instead."""
+    """Build the minutes line for a poll that closed.
+
+    Return None if a person determines the outcome, because the determination is minuted instead.
+    """
     poll = _told_of(tx, group_id, short)
     if poll is None or not poll.result or leaves_outcome(poll):
         return None
@@ -55,7 +63,16 @@ def minutes_of_closed(tx: UnitOfWork, group_id: int, short: str, name: str) -> M
 
 
 def minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
-    """What became of it, for the minutes of a meeting."""
+    """Build the minutes line that states a poll's outcome.
+
+    Args:
+        tx: The unit of work.
+        poll: A poll that has ended.
+
+    Returns:
+        The outcome followed by the linked question. It is marked as a decision if one was recorded and
+            still stands.
+    """
     outcome = _for_minutes(tx, poll)
     question = link_title(poll.question, poll.group_id, outcome.decision or poll.short)
     text = Text("{result} {question}", result=outcome.full, question=question)
@@ -63,10 +80,10 @@ def minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
 
 
 def _for_minutes(tx: UnitOfWork, poll: Poll) -> PollOutcome:
-    """Where the public reads minutes, all read the same of it."""
+    """Return the outcome for the minutes. In a public group, members read the same version as the public."""
     return get_outcome(tx, poll, public=people.get_group(tx, poll.group_id).public_from is not None)
 
 
 def _counted_as(outcome: PollOutcome) -> MeetingOutput | None:
-    """A decision is what has a number in the list of decisions, and was not set aside."""
+    """Classify an outcome as a decision if it has a decision number and was not set aside."""
     return MeetingOutput.DECISION if outcome.decision and outcome.adopted is not None else None

@@ -1,4 +1,4 @@
-"""TODO."""
+"""Participation in polls, by members and by stakeholder groups, for digests."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from storage.session import UnitOfWork
 
 QUARTER: Final = timedelta(days=91)
 SILENT: Final = 3
-"""Polls in a row without a vote of a stakeholder group: then coordinators hear of it."""
+"""Consecutive polls without a vote from a stakeholder group, after which coordinators are told."""
 
 
 def silent_groups(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Stakeholder groups with people who could have voted in each of the last polls, and did not."""
+    """Yield a warning for each stakeholder group that could have voted in the latest polls but did not."""
     ended = reporting.ended(context.tx, context.group.id, context.now - QUARTER)
     last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][-SILENT:]
     silent = [
         {
-            line.stakeholder
-            for line in result_json.load_result(poll.result).lines
-            if line.available and not line.voted
+            row.stakeholder
+            for row in result_json.load_result(poll.result).lines
+            if row.available and not row.voted
         }
         for poll in last
     ]
@@ -42,6 +42,7 @@ def silent_groups(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
 
 
 def members_who_voted(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield a line that says how many members voted in the period."""
     turnout = reporting.turnout(context.tx, context.group.id, context.since)
     if turnout.members:
         text = Text("{n} of {m} members voted in this period.", n=turnout.voted, m=turnout.members)
@@ -49,7 +50,10 @@ def members_who_voted(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryIt
 
 
 def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
-    """Votes in polls that are open or ended since. It is no secret who took part, not even in a secret poll."""
+    """Yield the number of votes by stakeholder group, in polls that are open or closed in the period.
+
+    Secret polls are included, because who took part is not secret.
+    """
     counts = Counter(
         dict(reporting.voted(context.tx, context.group.id) if context.until >= context.now else ())
     )
@@ -59,7 +63,7 @@ def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
             and ended.result
             and (ended.ended_at or context.now) <= context.until
         ):
-            for line in result_json.load_result(ended.result).lines:
-                counts[line.stakeholder or ""] += line.voted
-    counts.pop("", None)  # Who speaks for no stakeholder group is on no side of the balance.
+            for row in result_json.load_result(ended.result).lines:
+                counts[row.stakeholder or ""] += row.voted
+    counts.pop("", None)  # Members without a stakeholder group do not affect the balance.
     yield StakeholderShare(Text("Voted"), counts)

@@ -1,4 +1,4 @@
-"""Counting elections again, from outside or inside: pure, exact, and with every tie named.
+"""Election counting methods and ballot file formats, used by polls and by `convenor count`.
 
-Nothing here asks a database, a clock or chance.
+Counts use exact arithmetic and report every tie. They depend on no database, clock or random number generator.
 """

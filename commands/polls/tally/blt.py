@@ -1,16 +1,18 @@
-"""BLT files: I. D. Hill, B. A. Wichmann, D. R. Woodall, "Algorithm 123" (1987), with what others added.
+"""The BLT ballot file format, with common extensions.
+
+It is defined in I. D. Hill, B. A. Wichmann and D. R. Woodall, "Algorithm 123" (1987).
 
     4 2                 four options, two seats
     -2                  option 2 has withdrawn
     3 1 3=4 0           three ballots: 1 first, then 3 and 4 equally; 0 ends a ballot
-    1 2 - 1 0           a rank that was left out changes nothing
+    1 2 - 1 0           a skipped rank is ignored
     0                   the end of the ballots
-    "Adam"              the names, in order, or none at all
+    "Adam"              the names, in order (optional)
     "Basil" …
     "Title"
 
-`#` begins a comment. A ballot may begin with its identifier in parentheses. It is passed over, as are the source and
-the comment that may follow the title.
+`#` begins a comment. A ballot may begin with an identifier in parentheses. Identifiers are ignored, as are
+the source and comment that may follow the title.
 """
 
 from __future__ import annotations
@@ -31,35 +33,41 @@ _STRING: Final = re.compile(r'\s*"((?:[^"]|"")*)"')
 _UNQUOTED_COMMENT: Final = r'((?:[^"#]|"[^"]*")*)#.*'
 _MARKS: Final = str.maketrans("", "", "()#")
 _AFTER_THE_NAMES: Final = 3
-"""Title, source and comment."""
+"""The title, source and comment that may follow the names."""
 
 _Lines = Iterator[tuple[int, str]]
 
 
 def read_blt(text: str) -> BallotSet:
-    """Raises `CommandError` that names the line."""
+    """Parse a BLT file.
+
+    Raises:
+        CommandError: The file is malformed. The message gives the line number.
+    """
     lines = _significant(text)
-    line, head = next(lines, (1, ""))
-    if len(head.split()) != 2:
+    line, header = next(lines, (1, ""))
+    if len(header.split()) != 2:
         raise in_line(line, Text("a BLT file begins with the number of options and the number of seats."))
-    options, seats = (whole(number, line, least=1, most=MOST_WEIGHT) for number in head.split())
-    check_number(options, line)
+    option_count, seats = (whole(number, line, least=1, most=MOST_WEIGHT) for number in header.split())
+    check_number(option_count, line)
     ballots = Counter[Ballot]()
     withdrawn: set[int] = set()
     for line, content in lines:
         if content == _END:
             break
         if not ballots and re.fullmatch(_WITHDRAWN, content):
-            withdrawn |= {whole(number[1:], line, least=1, most=options) - 1 for number in content.split()}
+            withdrawn |= {
+                whole(number[1:], line, least=1, most=option_count) - 1 for number in content.split()
+            }
         else:
-            weight, tiers = _ballot(content, line, options)
+            weight, tiers = _ballot(content, line, option_count)
             ballots[Ranked(tiers)] += weight
     else:
         raise in_line(
             line, Text("the file ends here, without the line {end} that ends the ballots.", end=Code(_END))
         )
-    names, title = _names(lines, options)
-    return BallotSet(names or tuple(range(1, options + 1)), ballots, seats, frozenset(withdrawn), title)
+    names, title = _names(lines, option_count)
+    return BallotSet(names or tuple(range(1, option_count + 1)), ballots, seats, frozenset(withdrawn), title)
 
 
 def write_blt(
@@ -69,7 +77,10 @@ def write_blt(
     votes: Iterable[tuple[str, int, Tiers]],
     withdrawn: frozenset[int] = frozenset(),
 ) -> str:
-    """What `read_blt` reads. `votes` are (name, how often, ranking); a name stands in parentheses."""
+    """Format ranked ballots as a BLT file.
+
+    Each of `votes` is a voter's name, a weight and a ranking. A name becomes the ballot's identifier.
+    """
     lines = [f"{len(options)} {seats}"]
     if withdrawn:
         lines.append(" ".join(f"-{option + 1}" for option in sorted(withdrawn)))
@@ -82,7 +93,7 @@ def write_blt(
 
 
 def _significant(text: str) -> _Lines:
-    """(number, content) of the lines that are neither empty nor comments."""
+    """Yield the number and content of each line that is neither blank nor a comment."""
     for number, line in enumerate(text.split("\n"), 1):
         if "#" in line and (match := re.fullmatch(_UNQUOTED_COMMENT, line)):
             line = match[1]
@@ -91,7 +102,7 @@ def _significant(text: str) -> _Lines:
 
 
 def _ballot(content: str, line: int, options: int) -> tuple[int, Tiers]:
-    """The weight, and the options ranked, best first."""
+    """Parse a ballot line into its weight and ranking."""
     words = (re.sub(_IDENTIFIER, "", content, count=1) if content.startswith("(") else content).split()
     if len(words) < 2 or words[-1] != _END:
         text = Text(
@@ -106,20 +117,22 @@ def _ballot(content: str, line: int, options: int) -> tuple[int, Tiers]:
         if word != "-"
     ]
     ranked = [option for tier in tiers for option in tier]
-    if twice := next((option for at, option in enumerate(ranked, 1) if option in ranked[at:]), None):
-        raise in_line(line, Text("this ballot names option {number} twice.", number=Code(str(twice))))
+    if duplicate := next(
+        (option for index, option in enumerate(ranked, 1) if option in ranked[index:]), None
+    ):
+        raise in_line(line, Text("this ballot names option {number} twice.", number=Code(str(duplicate))))
     weight = whole(words[0], line, least=1, most=MOST_WEIGHT)
     return weight, tuple(tuple(sorted(option - 1 for option in tier)) for tier in tiers)
 
 
 def _names(lines: _Lines, options: int) -> tuple[tuple[str, ...], str]:
-    """The names, if there are any, and the title."""
+    """Parse the option names, if any, and the title."""
     names: list[tuple[str, int]] = []
     line = 0
     for line, content in lines:
-        at = 0
-        while at < len(content):
-            string = _STRING.match(content, at)
+        position = 0
+        while position < len(content):
+            string = _STRING.match(content, position)
             if string is None or len(names) == options + _AFTER_THE_NAMES:
                 raise in_line(
                     line,
@@ -129,7 +142,7 @@ def _names(lines: _Lines, options: int) -> tuple[tuple[str, ...], str]:
                     ),
                 )
             names.append((string[1].replace('""', '"').strip(), line))
-            at = string.end()
+            position = string.end()
     if 0 < len(names) < options:
         raise in_line(
             line, Text("the file names {names} of its {options} options.", names=len(names), options=options)

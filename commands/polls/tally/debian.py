@@ -1,13 +1,13 @@
-"""Counting by the Debian constitution v1.9, section A.5, with the quorum of section 4.2.
+"""Vote counting under the Debian Constitution, version 1.9, section A.5, with the quorum of section 4.2.
 
-One option is the default, "none of the above". Another option falls
+One option is the default, "none of the above". Any other option is dropped if:
 
-- when fewer ballots than the quorum rank it above the default option (A.5.2), or
-- when it does not defeat the default option by its majority: 3:1 means three times as many votes (A.5.3).
+- fewer ballots than the quorum rank it above the default option (A.5.2), or
+- it does not defeat the default option by its required majority ratio, such as 3:1 (A.5.3).
 
-Those that are left are compared pair by pair. The Schwartz set holds the options that nobody outside it beats. Its
-weakest defeats are dropped until there are none (A.5.4 to A.5.7). If several options remain, the elector with the
-casting vote chooses one (A.5.8).
+The remaining options are compared pairwise. The Schwartz set holds the options that no option outside it
+defeats. Its weakest defeats are dropped until none remain (A.5.4 to A.5.7). If several options are left,
+the elector with the casting vote chooses the winner (A.5.8).
 """
 
 from __future__ import annotations
@@ -34,10 +34,13 @@ from commands.polls.tally.pairwise import compare, with_defeats
 
 
 def debian(rankings: Rankings, _: DrawOrder) -> Tally:
-    """The winner; several where the casting vote is needed and was not given. Raises `CommandError` where the default option
-    has withdrawn, and for a casting vote for another option than these."""
-    election, terms = rankings.election, rankings.election.terms
-    default = len(election.options) - 1 if terms.default is None else terms.default
+    """Count ranked ballots by the Debian method. A tie stands unless a casting vote is given.
+
+    Raises:
+        CommandError: The default option has withdrawn, or the casting vote is not for a tied option.
+    """
+    election, count_options = rankings.election, rankings.election.terms
+    default = len(election.options) - 1 if count_options.default is None else count_options.default
     if default in election.withdrawn:
         raise CommandError(
             Text(
@@ -47,27 +50,29 @@ def debian(rankings: Rankings, _: DrawOrder) -> Tally:
             ),
             ErrorCode.MALFORMED,
         )
-    quorum = terms.quorum
-    if quorum is None and terms.voters is not None:
-        quorum = quorum_of(terms.voters)
+    quorum = count_options.quorum
+    if quorum is None and count_options.voters is not None:
+        quorum = quorum_of(count_options.voters)
     pairs = compare(rankings)
     dropped = sorted(_dropped(pairs, default, quorum or 0, election), key=lambda drop: drop.test != "quorum")
-    fallen = {drop.dropped for drop in dropped}
-    members, rounds = _schwartz(pairs, [option for option in pairs.pairs if option not in fallen])
+    dropped_options = {drop.dropped for drop in dropped}
+    schwartz_set, rounds = _schwartz(
+        pairs, [option for option in pairs.pairs if option not in dropped_options]
+    )
     rounds, notes = (pairs, *dropped, *rounds), tuple(_notes(election, quorum))
-    if len(members) == 1:
-        return Tally(members, rounds, notes=notes)
-    if terms.casting is None:
-        tie = Tie(0, TieSubject.SEAT, members, None, TieBreakMethod.NOBODY)
-        return Tally(members, rounds, tied=members, ties=(tie,), notes=notes)
-    if terms.casting not in members:
-        options = election.shown(*members)
+    if len(schwartz_set) == 1:
+        return Tally(schwartz_set, rounds, notes=notes)
+    if count_options.casting is None:
+        tie = Tie(0, TieSubject.SEAT, schwartz_set, None, TieBreakMethod.NOBODY)
+        return Tally(schwartz_set, rounds, tied=schwartz_set, ties=(tie,), notes=notes)
+    if count_options.casting not in schwartz_set:
+        options = election.shown(*schwartz_set)
         raise invalid_argument(
             "casting-vote", Text("The casting vote chooses between {options}.", options=options)
         )
-    taken = members[members.index(terms.casting)]
-    tie = Tie(0, TieSubject.SEAT, members, taken, TieBreakMethod.CASTING)
-    return Tally((taken,), rounds, ties=(tie,), notes=notes)
+    winner = schwartz_set[schwartz_set.index(count_options.casting)]
+    tie = Tie(0, TieSubject.SEAT, schwartz_set, winner, TieBreakMethod.CASTING)
+    return Tally((winner,), rounds, ties=(tie,), notes=notes)
 
 
 def _notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
@@ -85,12 +90,15 @@ def _notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
 
 
 def quorum_of(voters: int) -> int:
-    """3Q, with Q = √voters / 2, as whole votes: votes >= 3√voters / 2 exactly when 4 votes² >= 9 voters."""
+    """Return the quorum 3Q, rounded up, where Q = √voters / 2 (Debian Constitution, section 4.2).
+
+    The calculation uses integers only: votes >= 3√voters / 2 exactly when 4 votes² >= 9 voters.
+    """
     return math.isqrt(-(-9 * voters // 4) - 1) + 1 if voters else 0
 
 
 def _dropped(pairs: PairwiseMatrix, default: int, quorum: int, election: BallotSet) -> Iterator[Dropped]:
-    """The options that fall to the default option."""
+    """Yield the options that miss the quorum or the required majority over the default option."""
     ratios = dict(election.terms.majorities)
     for option, against in pairs.pairs[default].items():
         votes, ratio = pairs.pairs[option][default], ratios.get(option, Fraction(1))
@@ -101,26 +109,28 @@ def _dropped(pairs: PairwiseMatrix, default: int, quorum: int, election: BallotS
 
 
 def _schwartz(pairs: PairwiseMatrix, kept: list[int]) -> tuple[tuple[int, ...], tuple[Round, ...]]:
-    """The last Schwartz set of the kept options, and the steps to it."""
+    """Return the final Schwartz set of the remaining options, and the rounds that led to it."""
     defeats = [
-        duel
-        for duel in pairs.duels()
-        if duel.votes > duel.against and duel.winner in kept and duel.loser in kept
+        pair
+        for pair in pairs.duels()
+        if pair.votes > pair.against and pair.winner in kept and pair.loser in kept
     ]
     rounds: list[Round] = []
     while True:
         beaten = with_defeats({option: set() for option in kept}, defeats)
-        # Those that beat everybody by whom they are beaten, also by way of others (A.5.6).
+        # A member transitively defeats every option that transitively defeats it (A.5.6).
         members = tuple(
-            one for one in kept if all(other in beaten[one] or one not in beaten[other] for other in kept)
+            candidate
+            for candidate in kept
+            if all(other in beaten[candidate] or candidate not in beaten[other] for other in kept)
         )
-        inside = [duel for duel in defeats if duel.winner in members and duel.loser in members]
-        lowest = min(map(_strength, inside), default=None)
-        weakest = tuple(duel for duel in inside if _strength(duel) == lowest)
+        internal_defeats = [pair for pair in defeats if pair.winner in members and pair.loser in members]
+        lowest = min(map(_strength, internal_defeats), default=None)
+        weakest = tuple(pair for pair in internal_defeats if _strength(pair) == lowest)
         rounds.append(Schwartz(members, weakest))
         if not weakest:
             return members, tuple(rounds)
-        defeats = [duel for duel in defeats if duel not in weakest]
+        defeats = [pair for pair in defeats if pair not in weakest]
 
 
 def _strength(duel: PairwiseResult) -> tuple[int, int]:

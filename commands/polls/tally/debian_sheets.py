@@ -1,7 +1,8 @@
-"""Tally sheets of Debian votes: one row `V: 3-311-56` for each ballot. An alias behind it is passed over.
+"""Debian tally sheets, which have one row such as `V: 3-311-56` per ballot. A trailing voter alias is ignored.
 
-The n-th character is the rank of the n-th option, a digit from 1. Equal digits are equal ranks; `-` leaves an option
-unranked. The last option is the default option. The heading above the rows (`Option 1--->: Name`) names the options.
+The nth character is the rank of the nth option: a digit from 1, or `-` if it is unranked. Equal digits are
+equal ranks. Heading lines such as `Option 1--->: Name` name the options, and the last option is the
+default.
 """
 
 from __future__ import annotations
@@ -20,14 +21,19 @@ _RANKS: Final = frozenset("123456789-")
 
 
 def is_sheet(text: str) -> bool:
+    """Return whether the text contains a ballot row of a Debian tally sheet."""
     return any(line.lstrip().startswith("V:") for line in text.split("\n"))
 
 
 def read_sheet(text: str) -> BallotSet:
-    """Raises `CommandError` that names the line."""
+    """Parse a Debian tally sheet.
+
+    Raises:
+        CommandError: The sheet is malformed. The message gives the line number.
+    """
     ballots = Counter[Ballot]()
     names: list[tuple[str, int]] = []
-    options, first = 0, 0
+    option_count, first_row_line = 0, 0
     for number, line in enumerate(text.split("\n"), 1):
         if heading := _HEADING.fullmatch(line):
             if int(heading[1]) != len(names) + 1:
@@ -37,22 +43,24 @@ def read_sheet(text: str) -> BallotSet:
             row = _ROW.fullmatch(line.strip())
             if row is None:
                 raise in_line(number, Text("this row has no ranks."))
-            if not options:
-                options, first = len(row[1]), number
-            ballots[Ranked(_ranking(row[1], number, options))] += 1
-    check_number(options, first)
-    if names and len(names) != options:
+            if not option_count:
+                option_count, first_row_line = len(row[1]), number
+            ballots[Ranked(_ranking(row[1], number, option_count))] += 1
+    check_number(option_count, first_row_line)
+    if names and len(names) != option_count:
         raise in_line(
-            first,
+            first_row_line,
             Text(
                 "the rows rank {options} options, and the heading names {names}.",
-                options=options,
+                options=option_count,
                 names=len(names),
             ),
         )
     check_names(names)
-    named = tuple(name for name, _ in names)
-    return BallotSet(named or tuple(range(1, options + 1)), ballots, terms=CountOptions(default=options - 1))
+    labels = tuple(name for name, _ in names)
+    return BallotSet(
+        labels or tuple(range(1, option_count + 1)), ballots, terms=CountOptions(default=option_count - 1)
+    )
 
 
 def _ranking(ranks: str, line: int, options: int) -> Tiers:
@@ -65,9 +73,9 @@ def _ranking(ranks: str, line: int, options: int) -> Tiers:
                 options=options,
             ),
         )
-    if odd := next((rank for rank in ranks if rank not in _RANKS), ""):
-        raise in_line(line, Text("{rank} is no rank in {ranks}.", rank=odd, ranks=quoted(ranks)))
+    if invalid := next((rank for rank in ranks if rank not in _RANKS), ""):
+        raise in_line(line, Text("{rank} is no rank in {ranks}.", rank=invalid, ranks=quoted(ranks)))
     return tuple(
-        tuple(option for option, given in enumerate(ranks) if given == rank)
+        tuple(option for option, option_rank in enumerate(ranks) if option_rank == rank)
         for rank in sorted(set(ranks) - {"-"})
     )

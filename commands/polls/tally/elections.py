@@ -1,4 +1,4 @@
-"""What is counted: options, and ballots of one of four kinds, equal ones together."""
+"""The input to a count: options, ballots of four kinds with their weights, and counting options."""
 
 from __future__ import annotations
 
@@ -12,35 +12,39 @@ from bot.i18n import Code, LazyText, Text, join_and, verbatim
 
 
 class Option(int):
-    """The place of an option in its election, from 0. People and programs see its name."""
+    """The zero-based index of an option. Output replaces values of this type with the option's name."""
 
 
 Tiers = tuple[tuple[int, ...], ...]
-"""A ranking, best first. Options of one tier are ranked equally. Those left out are last."""
+"""A ranking of option indexes, best first. Options in one tier rank equally, and omitted options rank last."""
 
 DrawOrder = tuple[int, ...]
-"""All options in the order of a public draw, which breaks ties. Empty where nothing was drawn."""
+"""All option indexes in the order of a public tie-breaking draw, or empty if there was no draw."""
 
 
 @frozen
 class Ranked:
+    """A ballot that ranks options in order of preference."""
+
     tiers: Tiers
 
 
 @frozen
 class Approved:
+    """A ballot that approves any number of options."""
+
     options: tuple[int, ...]
 
 
 @frozen
 class Scored:
-    """(option, score). An option without a score has the lowest."""
+    """A ballot of (option index, score) pairs. An omitted option receives the lowest score."""
 
     scores: tuple[tuple[int, int], ...]
 
 
 class Side(StrEnum):
-    """A side taken on a single text."""
+    """A vote for or against a motion, or an abstention."""
 
     YES = "yes"
     NO = "no"
@@ -49,16 +53,15 @@ class Side(StrEnum):
 
 @frozen
 class Position:
-    """A position on a single text.
-
-    `house` is where the voter sits (`gnso-council`). `participant` says whether a P-member voted, and
-    `reasoned` whether a negative vote came with technical reasons (`iso-dis`).
-    """
+    """A ballot on a single motion."""
 
     side: Side
     house: str = ""
+    """The voter's house (`gnso-council`)."""
     participant: bool = True
+    """Whether the voter is a participating member rather than an observing one (`iso-dis`)."""
     reasoned: bool = True
+    """Whether a negative vote was accompanied by technical reasons (`iso-dis`)."""
 
 
 Ballot = Ranked | Approved | Scored | Position
@@ -66,47 +69,48 @@ Ballot = Ranked | Approved | Scored | Position
 
 @frozen
 class CountOptions:
-    """What a rule needs to know beside the ballots. None and empty: it was not said."""
+    """The parameters that some counting rules need in addition to the ballots. None or empty means unspecified."""
 
     default: int | None = None
-    """The option that means "none of these" (`debian`)."""
+    """The index of the default option, "none of the above" (`debian`)."""
     voters: int | None = None
-    """How many could have voted. `debian` works out its quorum from it."""
+    """The number of eligible voters, from which the quorum is calculated (`debian`)."""
     quorum: int | None = None
-    """The votes that an option needs above the default option (`debian`)."""
+    """The number of ballots that must rank an option above the default option (`debian`)."""
     majorities: tuple[tuple[int, Fraction], ...] = ()
-    """(option, ratio): 3 where the option needs 3:1 against the default option (`debian`)."""
+    """Pairs of an option index and the ratio by which it must defeat the default option: 3 for 3:1 (`debian`)."""
     casting: int | None = None
-    """The option that got the casting vote (`debian`)."""
+    """The index of the option that received the casting vote (`debian`)."""
     scale: tuple[int, int] = (0, 5)
     """The lowest and the highest score (`score`)."""
     houses: Mapping[str, int] | None = None
-    """The voting seats of each house (`gnso-council`), where they are not those of today's Council."""
+    """The voting seats of each house, if they differ from those of the current Council (`gnso-council`)."""
     unranked_last: bool = True
-    """Whether an option left unranked is last. Otherwise the ballot says nothing about it (pairwise rules)."""
+    """Whether unranked options rank last. Otherwise a ballot expresses no preference about them (pairwise rules)."""
     motion: str = "default"
-    """Which thresholds are asked (`gnso-council`)."""
+    """The type of motion, which selects the thresholds (`gnso-council`)."""
 
 
 @frozen
 class BallotSet:
-    """Everything that a ballot file holds. An option without a name is called by its number, from 1."""
+    """The contents of a ballot file. An unnamed option is represented by its one-based number."""
 
     options: tuple[str | int, ...]
     ballots: Mapping[Ballot, int]
+    """Each distinct ballot with the number of times it was cast."""
     seats: int = 1
     withdrawn: frozenset[int] = frozenset()
     title: str = ""
     terms: CountOptions = CountOptions()
 
     def shown(self, *options: int) -> LazyText:
-        """These options in a sentence."""
+        """Format the names of the given options as a list for use in a sentence."""
         return Text("{options}", options=join_and(*(_called(self.options[option]) for option in options)))
 
     @property
     def standing(self) -> tuple[int, ...]:
-        """The options that have not withdrawn."""
-        return tuple(Option(place) for place in range(len(self.options)) if place not in self.withdrawn)
+        """The indexes of the options that have not withdrawn."""
+        return tuple(Option(index) for index in range(len(self.options)) if index not in self.withdrawn)
 
 
 def _called(name: str | int) -> LazyText:
@@ -115,20 +119,25 @@ def _called(name: str | int) -> LazyText:
 
 @frozen
 class Rankings:
-    """The rankings of an election, as if the options that withdrew had never stood."""
+    """The valid ranked ballots of an election, with withdrawn options removed."""
 
     election: BallotSet
     options: tuple[int, ...]
     weights: Mapping[Tiers, int]
-    """How many ballots have each ranking. None is empty."""
+    """The number of ballots for each distinct ranking. No ranking is empty."""
 
     @property
     def ballots(self) -> int:
+        """The number of valid ballots."""
         return sum(self.weights.values())
 
 
 def rankings(election: BallotSet) -> Rankings:
-    """Raises `CommandError` for ballots of another kind, and where no ballot ranks an option that stands."""
+    """Collect the ranked ballots, removing withdrawn options and any ballots that are then blank.
+
+    Raises:
+        CommandError: A ballot is not a ranking, or no ballot ranks an active option.
+    """
     weights: dict[Tiers, int] = {}
     for ballot, weight in election.ballots.items():
         if not isinstance(ballot, Ranked):
@@ -150,6 +159,7 @@ def _without(tiers: Tiers, gone: frozenset[int]) -> Tiers:
 
 
 def nothing_to_count() -> CommandError:
+    """Build the error for an election in which no ballot chooses an active option."""
     return CommandError(
         Text("There is nothing to count: no ballot chooses an option that stands."), ErrorCode.MALFORMED
     )

@@ -1,8 +1,8 @@
-"""Instant run-off for one seat.
+"""Instant run-off voting (IRV) for one seat.
 
-Each ballot counts for its best-ranked option that is still in. If it ranks several of them equally, it is divided
-equally between them. An option with more than half of the votes that are left is elected. Otherwise the one with the
-fewest is excluded, and its ballots pass on.
+Each ballot counts for its highest-ranked continuing option, and is divided equally between options that
+share that rank. An option with more than half of the continuing votes is elected. Otherwise the option with
+the fewest votes is excluded and its ballots are transferred.
 """
 
 from __future__ import annotations
@@ -17,38 +17,39 @@ from commands.polls.tally.transfers import Rounds, next_tier
 
 
 def instant_runoff(rankings: Rankings, drawn: DrawOrder) -> Tally:
-    """The winner, or all that may still win where a tie is unbroken."""
-    return with_ties(lambda ties: _count(rankings, ties), drawn)
+    """Count ranked ballots by instant run-off. If a tie is unbroken, all possible winners are reported as tied."""
+    return with_ties(lambda tie_breaker: _count(rankings, tie_breaker), drawn)
 
 
 def _count(rankings: Rankings, ties: TieBreaker) -> Tally:
-    rounds = Rounds(1, rankings.ballots, ties, set(rankings.options))
+    state = Rounds(1, rankings.ballots, ties, set(rankings.options))
     votes: dict[int, Number] = dict.fromkeys(rankings.options, 0)
     piles: dict[int, list[tuple[Tiers, Number]]] = {option: [] for option in rankings.options}
     ballots: Iterable[tuple[Tiers, Number]] = rankings.weights.items()
     excluded: tuple[int, ...] = ()
     while True:
         for tiers, weight in ballots:
-            tier = next_tier(tiers, rounds.standing)
-            part = weight if len(tier) < 2 else Fraction(weight, len(tier))
+            tier = next_tier(tiers, state.standing)
+            share = weight if len(tier) < 2 else Fraction(weight, len(tier))
             for option in tier:
-                piles[option].append((tiers, part))
-                votes[option] += part
+                piles[option].append((tiers, share))
+                votes[option] += share
         half = Fraction(sum(votes.values()), 2)
-        reached = [option for option in rounds.standing if votes[option] > half]
-        if rounds.close(RoundAction.EXCLUSION if excluded else RoundAction.FIRST, excluded, votes, reached):
-            return rounds.outcome()
-        excluded = _fewest(rounds)
-        rounds.standing.difference_update(excluded)
+        reached = [option for option in state.standing if votes[option] > half]
+        if state.close(RoundAction.EXCLUSION if excluded else RoundAction.FIRST, excluded, votes, reached):
+            return state.outcome()
+        excluded = _fewest(state)
+        state.standing.difference_update(excluded)
         ballots = [ballot for option in excluded for ballot in piles.pop(option)]
         for option in excluded:
             del votes[option]
 
 
 def _fewest(rounds: Rounds) -> tuple[int, ...]:
-    """Who is excluded next. Those that tie go together if they have fewer votes together than the next option.
+    """Select the options to exclude next.
 
-    None of them could overtake it.
+    Options that tie for last place are excluded together if their combined votes are fewer than those of
+    the next option, because none of them could overtake it.
     """
     votes = rounds.stages[-1].votes
     fewest = min(votes.values())

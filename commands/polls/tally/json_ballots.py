@@ -1,28 +1,28 @@
-"""Our own ballot files: JSON, which can hold what BLT cannot.
+"""Convenor's JSON ballot file format, which can express what BLT cannot.
 
     {
       "title": "Chair 2027",
-      "options": ["Ana", "Ben", "None of these"],   left out for a single text: its option is "yes"
+      "options": ["Ana", "Ben", "None of these"],   omitted for a motion, whose only option is "yes"
       "seats": 1,
       "withdrawn": ["Ben"],
-      "default": "None of these",                    debian; null where there is none
-      "voters": 972, "quorum": 47,                   debian: who could have voted, or the quorum itself
+      "default": "None of these",                    debian: the default option, or null
+      "voters": 972, "quorum": 47,                   debian: the eligible voters, or the quorum itself
       "majorities": {"Ana": 3},                      debian: 3:1 against the default option
-      "scale": [0, 5],                               score: the lowest and the highest
-      "houses": {"CPH": 7, "NCPH": 13},              gnso-council: voting seats; these where it is left out
-      "motion": "initiate-pdp",                      gnso-council: which thresholds (see motions.MOTIONS)
+      "scale": [0, 5],                               score: the lowest and the highest score
+      "houses": {"CPH": 7, "NCPH": 13},              gnso-council: voting seats (these are the default)
+      "motion": "initiate-pdp",                      gnso-council: a key of GNSO_MOTION_THRESHOLDS
       "ballots": [
         {"weight": 3, "ranking": ["Ana", ["Ben", "None of these"]]},
         {"approvals": ["Ana", "Ben"]},
         {"scores": {"Ana": 5, "Ben": 2}},
-        {"choice": "yes", "house": "CPH"},           yes, no or abstain; who did not vote has no ballot
+        {"choice": "yes", "house": "CPH"},           yes, no or abstain; an absent voter has no ballot
         {"choice": "no", "member": "O", "reasoned": false}
       ]
     }
 
-Only "ballots" is always needed. A ballot holds one of `ranking`, `approvals`, `scores` and `choice`. Without a weight
-it counts once. For `iso-dis`, `member` is `P` (participating) or `O` (observing). `reasoned` says whether a negative
-vote came with technical reasons.
+Only "ballots" is required. Each ballot has exactly one of `ranking`, `approvals`, `scores` and `choice`,
+and its weight defaults to 1. For `iso-dis`, `member` is `P` (participating) or `O` (observing), and
+`reasoned` says whether a negative vote was accompanied by technical reasons.
 """
 
 from __future__ import annotations
@@ -84,16 +84,20 @@ class _File(BaseModel):
 
 
 def read_export(text: str) -> BallotSet:
-    """Raises `CommandError` that names the line or the place."""
+    """Parse a JSON ballot file.
+
+    Raises:
+        CommandError: The file is malformed. The message gives the line number or the path of the value.
+    """
     try:
         file = _File.model_validate(json.loads(text, object_pairs_hook=_unique))
-    except json.JSONDecodeError as broken:
-        raise in_line(broken.lineno, Text("this is no valid JSON ({why}).", why=broken.msg)) from None
-    except ValidationError as wrong:
-        first = wrong.errors()[0]
+    except json.JSONDecodeError as error:
+        raise in_line(error.lineno, Text("this is no valid JSON ({why}).", why=error.msg)) from None
+    except ValidationError as error:
+        first = error.errors()[0]
         raise _wrong(".".join(map(str, first["loc"])), Text("{why}.", why=first["msg"])) from None
-    except (ValueError, RecursionError) as odd:
-        raise invalid_argument("file", Text("This JSON cannot be read ({why}).", why=str(odd)[:80])) from None
+    except (ValueError, RecursionError) as error:
+        raise invalid_argument("file", Text("This JSON cannot be read ({why}).", why=str(error)[:80])) from None
     return _Reader(file).election()
 
 
@@ -105,20 +109,21 @@ def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def _wrong(place: str, fault: LazyText) -> CommandError:
-    """`place` is as in `ballots.0.weight`."""
+    """Build an error that points to a JSON path such as `ballots.0.weight`."""
     return invalid_argument("file", Text("In {place}: {fault}", place=Code(place), fault=fault))
 
 
 class _Reader:
-    """Finds options by their names."""
+    """A converter from a validated file to a ballot set, which resolves option names to indexes."""
 
     def __init__(self, file: _File) -> None:
         self._file = file
-        self._places = {name: place for place, name in enumerate(file.options)}
+        self._places = {name: index for index, name in enumerate(file.options)}
         if len(self._places) < len(file.options) or not all(map(str.strip, file.options)):
             raise _wrong("options", Text("each option needs a name of its own."))
 
     def election(self) -> BallotSet:
+        """Convert the file to a ballot set."""
         file = self._file
         lowest, highest = file.scale
         if lowest >= highest:
@@ -126,7 +131,7 @@ class _Reader:
         ballots = Counter[Ballot]()
         for number, ballot in enumerate(file.ballots):
             ballots[self._ballot(ballot, f"ballots.{number}")] += ballot.weight
-        terms = CountOptions(
+        count_options = CountOptions(
             default=None if file.default is None else self._options([file.default], "default")[0],
             voters=file.voters,
             quorum=file.quorum,
@@ -139,7 +144,7 @@ class _Reader:
             motion=file.motion,
         )
         withdrawn = frozenset(self._options(file.withdrawn, "withdrawn"))
-        return BallotSet(tuple(file.options), ballots, file.seats, withdrawn, file.title, terms)
+        return BallotSet(tuple(file.options), ballots, file.seats, withdrawn, file.title, count_options)
 
     def _ballot(self, ballot: _Ballot, place: str) -> Ballot:
         fields = ballot.model_fields_set - {"weight"}
@@ -163,12 +168,12 @@ class _Reader:
         )
 
     def _options(self, names: Iterable[str], place: str) -> tuple[int, ...]:
-        """The options of these names. Each name may stand once."""
-        places: list[int] = []
+        """Return the indexes of the named options. A name may not be repeated."""
+        indexes: list[int] = []
         for name in names:
             if name not in self._places:
                 raise _wrong(place, Text("{name} is not one of the options.", name=quoted(name)))
-            if self._places[name] in places:
+            if self._places[name] in indexes:
                 raise _wrong(place, Text("{name} stands twice.", name=quoted(name)))
-            places.append(self._places[name])
-        return tuple(places)
+            indexes.append(self._places[name])
+        return tuple(indexes)

@@ -1,11 +1,11 @@
-"""A count for programs: names, whole numbers, and exact fractions as text.
+"""JSON output of a tally, with option names, integers, and exact fractions as strings.
 
     {"rule": "irv", "winners": ["Ana"], "tied": [], "seats": 1, "ballots": 12, "rounds": [...], "ties": [...],
      "ranking": [["Ana"], ["Ben", "Cas"]], "carried": null, "notes": [...]}
 
-`winners` stand in the order of election. Where a tie is unbroken, `tied` names those who share the seats that are left:
-they are not among the winners. Options without a name are numbers from 1. Votes that are not whole are texts:
-"20.33316" or "61/3".
+`winners` is in order of election. If a tie is unbroken, `tied` lists the options that tie for the remaining
+seats, and `winners` omits them. Unnamed options appear as one-based numbers. Fractional votes are strings
+such as "20.33316" or "61/3".
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _PLACES: Final = 9
 
 
 def as_data(election: BallotSet, rule: str, outcome: Tally) -> dict[str, Any]:
-    """What `json.dumps` can write."""
+    """Convert a tally to a JSON-serialisable dictionary."""
     data = {
         "rule": rule,
         "title": election.title,
@@ -43,14 +43,14 @@ def as_data(election: BallotSet, rule: str, outcome: Tally) -> dict[str, Any]:
 
 
 def number(value: Number) -> int | str:
-    """A whole number, an exact decimal number with up to nine places, or a fraction."""
+    """Return a vote count as an integer, an exact decimal string of up to nine places, or a fraction string."""
     scaled = value * 10**_PLACES
     if value.denominator == 1:
         return value.numerator
     if scaled.denominator != 1:
         return str(value)
-    whole, places = divmod(abs(scaled.numerator), 10**_PLACES)
-    return f"{'-' if value < 0 else ''}{whole}.{places:0{_PLACES}}".rstrip("0")
+    integer_part, decimals = divmod(abs(scaled.numerator), 10**_PLACES)
+    return f"{'-' if value < 0 else ''}{integer_part}.{decimals:0{_PLACES}}".rstrip("0")
 
 
 def _written(value: Any, names: Sequence[str | int]) -> Any:
@@ -62,9 +62,9 @@ def _written(value: Any, names: Sequence[str | int]) -> Any:
         case Text() | Plural():
             return format_text(value, UserLocale(), PlainMarkup())
         case tuple():
-            return [_written(each, names) for each in value]
+            return [_written(item, names) for item in value]
         case Mapping():
-            return {str(_written(key, names)): _written(each, names) for key, each in value.items()}
+            return {str(_written(key, names)): _written(item, names) for key, item in value.items()}
         case _ if is_dataclass(value):
             return {field.name: _written(getattr(value, field.name), names) for field in fields(value)}
         case _:

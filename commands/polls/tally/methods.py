@@ -1,4 +1,4 @@
-"""The rules by name, as people type them and as charters hold them."""
+"""The registry of counting rules, by the names that users and charters give them."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ Count = Callable[[BallotSet, DrawOrder], Tally]
 
 @frozen
 class Rule:
-    """`about` says in one sentence how it counts."""
+    """A counting function with a one-sentence description for users."""
 
     about: LazyText
     count: Count
 
 
 def _ranked(rule: Callable[[Rankings, DrawOrder], Tally], *, several: bool = False) -> Count:
-    """A rule that counts rankings, for one seat or `several`. It says how many ballots rank nothing."""
+    """Adapt a ranked method to a ballot set, checking the number of seats and noting any blank ballots."""
 
-    def count(election: BallotSet, drawn: DrawOrder) -> Tally:
+    def count(election: BallotSet, draw_order: DrawOrder) -> Tally:
         if election.seats > 1 and not several:
             raise CommandError(
                 Text(
@@ -48,16 +48,16 @@ def _ranked(rule: Callable[[Rankings, DrawOrder], Tally], *, several: bool = Fal
                 ),
                 ErrorCode.MALFORMED,
             )
-        ranked = rankings(election)
-        outcome, blank = rule(ranked, drawn), sum(election.ballots.values()) - ranked.ballots
+        profile = rankings(election)
+        tally, blank = rule(profile, draw_order), sum(election.ballots.values()) - profile.ballots
         if not blank:
-            return outcome
+            return tally
         note = Plural(
             "{n} ballot ranks no option that stands, and is not counted.",
             "{n} ballots rank no option that stands, and are not counted.",
             n=blank,
         )
-        return replace(outcome, notes=(note, *outcome.notes))
+        return replace(tally, notes=(note, *tally.notes))
 
     return count
 
@@ -92,29 +92,39 @@ RULES: Final[Mapping[str, Rule]] = {
         Text("ISO enquiry vote: two thirds of the P-members voting, a quarter negative at most."), iso_dis
     ),
 }
-"""In the order in which people see them."""
+"""The counting rules by name, in display order."""
 
 
 def rule_named(name: str) -> Rule:
-    """Raises `CommandError` with the nearest names."""
+    """Return the counting rule called `name`.
+
+    Raises:
+        CommandError: There is no such rule. The message suggests similar names.
+    """
     if rule := RULES.get(name):
         return rule
-    if near := get_close_matches(name.casefold(), RULES, n=3):
-        wrong = Text(
-            "There is no rule {name}. Nearest: {near}.", name=name[:80], near=join_and(*map(Code, near))
+    if similar := get_close_matches(name.casefold(), RULES, n=3):
+        message = Text(
+            "There is no rule {name}. Nearest: {near}.", name=name[:80], near=join_and(*map(Code, similar))
         )
     else:
-        wrong = Text(
+        message = Text(
             "There is no rule {name}. Rules: {rules}.", name=name[:80], rules=join_and(*map(Code, RULES))
         )
-    raise invalid_argument("rule", wrong)
+    raise invalid_argument("rule", message)
 
 
 def count(election: BallotSet, name: str, sources: Sequence[str] = ()) -> Tally:
-    """Counts an election by the rule of this name. `sources` are those of a draw that breaks ties, in their
-    published order. Raises `CommandError` for an unknown rule, for ballots that it cannot count, and for bad sources."""
+    """Count an election by the named rule.
+
+    `sources` are the random sources of a tie-breaking draw (RFC 3797), in their published order.
+
+    Raises:
+        CommandError: The rule is unknown or cannot count these ballots, all options have withdrawn, or a
+            source is invalid.
+    """
     rule = rule_named(name)
     if not election.standing:
         raise invalid_argument("file", Text("All options have withdrawn: there is nothing to count."))
-    drawn = tuple(number - 1 for number in draw_order(sources, len(election.options))) if sources else ()
-    return rule.count(election, drawn)
+    order = tuple(number - 1 for number in draw_order(sources, len(election.options))) if sources else ()
+    return rule.count(election, order)

@@ -1,4 +1,4 @@
-"""Votes on a single text: the GNSO Council by houses, and enquiry votes of ISO."""
+"""Counting rules for a single motion: GNSO Council votes by house, and ISO enquiry votes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from commands.polls.tally.elections import BallotSet, DrawOrder, Position, Side,
 from commands.polls.tally.outcomes import HouseLine, Houses, Share, Standards, Tally, WayLine
 
 COUNCIL: Final[Mapping[str, int]] = {"CPH": 7, "NCPH": 13}
-"""The voting seats of the two Houses of the GNSO Council (Contracted and Non-Contracted Parties)."""
+"""The voting seats of the GNSO Council's Contracted Parties House and Non-Contracted Parties House."""
 
 MOTIONS: Final[Mapping[str, Ways]] = {
     "default": read_ways(">1/2 each"),
@@ -22,14 +22,18 @@ MOTIONS: Final[Mapping[str, Ways]] = {
     "supermajority": read_ways(">=2/3 each | >=3/4 and >1/2"),
     "chair": read_ways(">=3/5 each"),
 }
-"""The thresholds of the Council (ICANN Bylaws 11.3(i)). A PDP is a policy development process."""
+"""The Council's thresholds by type of motion (ICANN Bylaws, section 11.3(i)). PDP is policy development process."""
 
 
 def gnso_council(election: BallotSet, _: DrawOrder) -> Tally:
-    """Each house is measured by all its seats. So abstaining and staying away both count as not in favour (GNSO
-    Operating Procedures 4.5).
+    """Count a GNSO Council vote against the thresholds for its type of motion.
 
-    Raises `CommandError` for ballots without positions, an unknown motion or house, and too many votes.
+    Thresholds are shares of all the seats in a house, so abstentions and absences count as not in favour
+    (GNSO Operating Procedures, section 4.5).
+
+    Raises:
+        CommandError: The ballots are not votes on a motion, the motion type or a house is unknown, or a
+            house has more votes than seats.
     """
     motion = election.terms.motion
     if motion not in MOTIONS:
@@ -39,42 +43,42 @@ def gnso_council(election: BallotSet, _: DrawOrder) -> Tally:
             Text("{motion} is no kind of motion. Possible: {motions}.", motion=motion, motions=motions),
         )
     houses = _houses(election)
-    ways = tuple(
+    checks = tuple(
         WayLine(
-            _formula(way.one),
-            _formula(way.others) if way.others else "",
-            tuple(way.one.needed(house.seats) for house in houses),
-            tuple(way.others.needed(house.seats) for house in houses) if way.others else (),
-            met=not lacking((way,), houses),
+            _formula(threshold.one),
+            _formula(threshold.others) if threshold.others else "",
+            tuple(threshold.one.needed(house.seats) for house in houses),
+            tuple(threshold.others.needed(house.seats) for house in houses) if threshold.others else (),
+            met=not lacking((threshold,), houses),
         )
-        for way in MOTIONS[motion]
+        for threshold in MOTIONS[motion]
     )
-    return _decided(election, any(way.met for way in ways), Houses(motion, houses, ways))
+    return _decided(election, any(check.met for check in checks), Houses(motion, houses, checks))
 
 
 def _houses(election: BallotSet) -> tuple[HouseLine, ...]:
     seats = election.terms.houses or COUNCIL
     votes = {house: dict.fromkeys(Side, 0) for house in seats}
-    for position, weight in _positions(election).items():
-        if position.house not in seats:
+    for ballot, weight in _positions(election).items():
+        if ballot.house not in seats:
             raise invalid_argument(
                 "file",
                 Text(
                     "{house} is no house of this council. Its houses: {houses}.",
-                    house=position.house or "–",
+                    house=ballot.house or "–",
                     houses=join_and(*seats),
                 ),
             )
-        votes[position.house][position.side] += weight
-    lines = []
+        votes[ballot.house][ballot.side] += weight
+    totals = []
     for house, size in seats.items():
         yes, no, abstain = votes[house].values()
         cast = yes + no + abstain
         if cast > size:
             text = Text("{house} has {seats} seats and {votes} votes.", house=house, seats=size, votes=cast)
             raise invalid_argument("file", text)
-        lines.append(HouseLine(house, size, yes, no, abstain, size - cast))
-    return tuple(lines)
+        totals.append(HouseLine(house, size, yes, no, abstain, size - cast))
+    return tuple(totals)
 
 
 def _formula(threshold: Threshold) -> str:
@@ -82,25 +86,29 @@ def _formula(threshold: Threshold) -> str:
 
 
 def iso_dis(election: BallotSet, _: DrawOrder) -> Tally:
-    """ISO/IEC Directives, part 1, for a draft International Standard. Of the participating members (P-members) that
-    vote, at least two thirds are in favour. Of all votes, at most a quarter are negative.
+    """Count an enquiry vote on a draft International Standard (ISO/IEC Directives, Part 1).
 
-    Abstentions and negative votes without technical reasons are left out. Raises `CommandError` for other ballots.
+    The draft is approved if at least two thirds of the participating members (P-members) who vote are in
+    favour, and at most a quarter of all votes are negative. Abstentions and negative votes without
+    technical reasons are excluded.
+
+    Raises:
+        CommandError: There are no ballots, or they are not votes on a motion.
     """
-    of_participants, of_all, unreasoned = dict.fromkeys(Side, 0), dict.fromkeys(Side, 0), 0
-    for position, weight in _positions(election).items():
-        if position.side is Side.NO and not position.reasoned:
+    p_member_votes, all_votes, unreasoned = dict.fromkeys(Side, 0), dict.fromkeys(Side, 0), 0
+    for ballot, weight in _positions(election).items():
+        if ballot.side is Side.NO and not ballot.reasoned:
             unreasoned += weight
             continue
-        of_all[position.side] += weight
-        if position.participant:
-            of_participants[position.side] += weight
-    favour, voting = of_participants[Side.YES], of_participants[Side.YES] + of_participants[Side.NO]
-    against, cast = of_all[Side.NO], of_all[Side.YES] + of_all[Side.NO]
-    participants = Share(favour, voting, "2/3", voting > 0 and 3 * favour >= 2 * voting)
-    negatives = Share(against, cast, "1/4", 4 * against <= cast)
-    tests = Standards(participants, negatives, of_all[Side.ABSTAIN], unreasoned)
-    return _decided(election, participants.met and negatives.met, tests)
+        all_votes[ballot.side] += weight
+        if ballot.participant:
+            p_member_votes[ballot.side] += weight
+    in_favor, voting = p_member_votes[Side.YES], p_member_votes[Side.YES] + p_member_votes[Side.NO]
+    against, cast = all_votes[Side.NO], all_votes[Side.YES] + all_votes[Side.NO]
+    approval_test = Share(in_favor, voting, "2/3", voting > 0 and 3 * in_favor >= 2 * voting)
+    negative_test = Share(against, cast, "1/4", 4 * against <= cast)
+    enquiry = Standards(approval_test, negative_test, all_votes[Side.ABSTAIN], unreasoned)
+    return _decided(election, approval_test.met and negative_test.met, enquiry)
 
 
 def _decided(election: BallotSet, carried: bool, tests: Houses | Standards) -> Tally:
@@ -108,10 +116,8 @@ def _decided(election: BallotSet, carried: bool, tests: Houses | Standards) -> T
 
 
 def _positions(election: BallotSet) -> Mapping[Position, int]:
-    positions = {
-        ballot: number for ballot, number in election.ballots.items() if isinstance(ballot, Position)
-    }
-    if len(positions) < len(election.ballots):
+    ballots = {ballot: number for ballot, number in election.ballots.items() if isinstance(ballot, Position)}
+    if len(ballots) < len(election.ballots):
         raise CommandError(
             Text(
                 "This rule counts positions on one text, which only a JSON file can hold. The ballots are"
@@ -119,6 +125,6 @@ def _positions(election: BallotSet) -> Mapping[Position, int]:
             ),
             ErrorCode.MALFORMED,
         )
-    if not positions:
+    if not ballots:
         raise nothing_to_count()
-    return positions
+    return ballots

@@ -1,6 +1,6 @@
-"""What comes out of a count: rounds, winners, and every tie with how it was broken.
+"""The output of a count: its rounds, its winners, and every tie with the way it was broken.
 
-`json_output` writes these values as they stand here, field by field. **Fixed**: other programs read them.
+`json_output` serialises these classes field by field for other programs, so their field names must not change.
 """
 
 from __future__ import annotations
@@ -16,45 +16,49 @@ from bot.frozen import frozen
 from bot.i18n import LazyText
 
 Number = int | Fraction
-"""Votes. Some rules divide them."""
+"""A number of votes, which is fractional under some rules."""
 Votes = Mapping[int, Number]
-"""The votes of each option, in the order of the options."""
+"""The votes for each option index, in ballot order."""
 
 
 class RoundAction(StrEnum):
-    """What happened in a round in which votes pass from option to option."""
+    """The action taken in a round of a transferable vote count."""
 
     FIRST = "first preferences"
     SURPLUS = "surplus"
     EXCLUSION = "exclusion"
     LAST = "last seats"
-    """No more options stand than there are seats."""
+    """The remaining options are elected because they do not outnumber the seats."""
     MEEK = "keep factors"
+    """Surpluses are transferred by recalculating the keep factors (Meek's method)."""
 
 
 @frozen
 class TransferRound:
-    """A round in which votes pass from option to option, as it stands at its end."""
+    """The state of a transferable vote count at the end of one round."""
 
     round: int
     step: RoundAction
     moved: tuple[int, ...]
-    """Whose votes were passed on."""
+    """The options whose votes were transferred."""
     votes: Votes
-    """The votes of all options that are elected or still in."""
+    """The votes of all elected and continuing options."""
     exhausted: Number
-    """Votes that are with no option any more, lost fractions included."""
+    """The non-transferable votes, including fractions lost to rounding."""
     quota: Number | None = None
     elected: tuple[int, ...] = ()
-    """By this round, in order."""
+    """The options elected in this round, in order."""
     excluded: tuple[int, ...] = ()
     keep: Votes = field(default_factory=dict)
-    """By Meek's method: the share of each vote that an elected option keeps."""
+    """Meek's method: the keep factor of each elected option."""
 
 
 @frozen
 class PairwiseResult:
-    """`votes` ballots rank `winner` above `loser`, and `against` the other way round. Both can be equal."""
+    """A head-to-head comparison: `votes` ballots rank `winner` above `loser`, and `against` the reverse.
+
+    The two numbers are equal in a pairwise tie.
+    """
 
     winner: int
     loser: int
@@ -63,39 +67,41 @@ class PairwiseResult:
 
 
 Matrix = Mapping[int, Mapping[int, int]]
-"""A number for each option and each other option."""
+"""A number for each ordered pair of distinct options."""
 
 
 @frozen
 class PairwiseMatrix:
-    """`pairs[one][other]` ballots rank the one option above the other."""
+    """The pairwise preferences: `pairs[a][b]` ballots rank option `a` above option `b`."""
 
     pairs: Matrix
 
     def duels(self) -> list[PairwiseResult]:
-        """Each pair once, the strongest first. Of equal options the winner is the one with the lower number."""
-        duels = []
-        for one, other in combinations(self.pairs, 2):
-            votes, against = self.pairs[one][other], self.pairs[other][one]
-            is_won = votes >= against
-            duels.append(
-                PairwiseResult(one, other, votes, against)
-                if is_won
-                else PairwiseResult(other, one, against, votes)
+        """List the result of each pair, strongest first. In a tie, the earlier option is listed as the winner."""
+        results = []
+        for first, second in combinations(self.pairs, 2):
+            votes, against = self.pairs[first][second], self.pairs[second][first]
+            first_wins = votes >= against
+            results.append(
+                PairwiseResult(first, second, votes, against)
+                if first_wins
+                else PairwiseResult(second, first, against, votes)
             )
-        return sorted(duels, key=lambda duel: (-duel.votes, duel.against, duel.winner, duel.loser))
+        return sorted(
+            results, key=lambda result: (-result.votes, result.against, result.winner, result.loser)
+        )
 
 
 @frozen
 class Paths:
-    """Schulze: `paths[one][other]` is the strength of the strongest path from the one option to the other."""
+    """Schulze method: `paths[a][b]` is the strength of the strongest path from option `a` to option `b`."""
 
     paths: Matrix
 
 
 @frozen
 class Locking:
-    """Ranked pairs: defeats of one strength, those that were locked in and those that would close a circle."""
+    """Ranked pairs: equally strong defeats, divided into those locked in and those that would create a cycle."""
 
     locked: tuple[PairwiseResult, ...]
     skipped: tuple[PairwiseResult, ...]
@@ -103,9 +109,10 @@ class Locking:
 
 @frozen
 class Dropped:
-    """Debian: an option that falls to the default option. `votes` rank it above, `against` below.
+    """Debian method: an option that missed the quorum or the required majority over the default option.
 
-    `needed` is the quorum in votes, or the ratio of its majority.
+    `votes` ballots rank it above the default option and `against` below. `needed` is the quorum in votes,
+    or the majority ratio.
     """
 
     dropped: int
@@ -117,7 +124,7 @@ class Dropped:
 
 @frozen
 class Schwartz:
-    """Debian: the Schwartz set, and its weakest defeats, which are dropped. The last set has none."""
+    """Debian method: a Schwartz set and its weakest defeats, which are dropped. The final set has none."""
 
     schwartz: tuple[int, ...]
     dropped: tuple[PairwiseResult, ...]
@@ -125,7 +132,7 @@ class Schwartz:
 
 @frozen
 class Totals:
-    """The approvals or points of each option, and the `most` that were possible with so many `ballots`."""
+    """The approvals or points of each option. `most` is the highest total possible from `ballots` ballots."""
 
     totals: Mapping[int, int]
     most: int
@@ -134,7 +141,7 @@ class Totals:
 
 @frozen
 class HouseLine:
-    """The votes of one house."""
+    """The votes and absences in one house."""
 
     name: str
     seats: int
@@ -144,14 +151,16 @@ class HouseLine:
     absent: int
 
     def count(self, choice: str) -> int:
+        """Return the number of votes for `yes`, `no` or `abstain`."""
         return {"yes": self.yes, "no": self.no, "abstain": self.abstain}[choice]
 
 
 @frozen
 class WayLine:
-    """One way to carry a motion, and whether it was met: what one house must reach, and what all others must.
+    """One alternative threshold for a motion, and whether it was met.
 
-    Both also as votes in favour, in the order of the houses.
+    `one` is the share required of one house, and `others` the share required of the rest, or "" if there is
+    none. `needed_one` and `needed_others` give them in votes for each house, in order.
     """
 
     one: str
@@ -163,6 +172,8 @@ class WayLine:
 
 @frozen
 class Houses:
+    """A vote by houses: the type of motion, the totals of each house, and each alternative threshold."""
+
     motion: str
     houses: tuple[HouseLine, ...]
     ways: tuple[WayLine, ...]
@@ -170,7 +181,7 @@ class Houses:
 
 @frozen
 class Share:
-    """`votes` of `base`, and whether that is within the `limit`."""
+    """A test of `votes` out of `base` against a minimum or maximum share, `limit`."""
 
     votes: int
     base: int
@@ -180,7 +191,7 @@ class Share:
 
 @frozen
 class Standards:
-    """ISO: both tests of an enquiry vote, and the votes that are left out of them."""
+    """An ISO enquiry vote: its two approval criteria, and the numbers of votes excluded from them."""
 
     participants: Share
     negatives: Share
@@ -192,7 +203,7 @@ Round = TransferRound | PairwiseMatrix | Paths | Locking | Dropped | Schwartz | 
 
 
 class TieSubject(StrEnum):
-    """What a tie was about."""
+    """The step of a count at which a tie arose."""
 
     SEAT = "seat"
     EXCLUSION = "exclusion"
@@ -200,18 +211,23 @@ class TieSubject(StrEnum):
 
 
 class TieBreakMethod(StrEnum):
-    """How a tie was broken."""
+    """The way in which a tie was broken, if it was."""
 
     EARLIER = "earlier rounds"
     DRAW = "draw"
     CASTING = "casting vote"
     ALIKE = "makes no difference"
+    """The same options are elected whichever way the tie is broken."""
     NOBODY = "unbroken"
 
 
 @frozen
 class Tie:
-    """`between` tied in this round (0: outside the rounds). `taken` was elected, excluded or went first."""
+    """A tie between options, and how it was broken.
+
+    `round` is 0 if the method has no rounds. `taken` is the option that was elected, excluded or
+    transferred first, or None if the tie is unbroken.
+    """
 
     round: int
     over: TieSubject
@@ -225,13 +241,13 @@ class Tally:
     """The result of a count."""
 
     winners: tuple[int, ...]
-    """In the order of election. Behind them come the `tied`, if there are any."""
+    """The elected options in order of election, followed by any `tied` options."""
     rounds: tuple[Round, ...]
     tied: tuple[int, ...] = ()
-    """Those who share the seats that are left."""
+    """The options that tie for the remaining seats."""
     ties: tuple[Tie, ...] = ()
     ranking: tuple[tuple[int, ...], ...] = ()
-    """All options, the best first, where the rule gives an order."""
+    """All options in tiers, best first, if the rule ranks them."""
     carried: bool | None = None
-    """Whether a single text was adopted."""
+    """Whether a motion was carried, or None in an election."""
     notes: tuple[LazyText, ...] = ()

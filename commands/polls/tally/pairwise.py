@@ -1,7 +1,7 @@
-"""Rules that compare options pair by pair: how many ballots rank one above the other.
+"""Condorcet methods, which compare the options pair by pair: Schulze and ranked pairs.
 
-An option left unranked is last: every ranked option is above it, and two unranked ones are equal (Debian constitution
-A.5.1). That decides real elections. To see how, an election can say that a ballot has no opinion on what it leaves out.
+Unranked options rank equal last (Debian Constitution, section A.5.1). This has decided real elections, so
+`CountOptions.unranked_last` can be turned off for comparison, to treat them as expressing no preference.
 """
 
 from __future__ import annotations
@@ -23,12 +23,13 @@ from commands.polls.tally.outcomes import (
 )
 
 Beaten = dict[int, set[int]]
-"""For each option those that it beats, also by way of others."""
+"""For each option, the options that it defeats directly or transitively."""
 
 
 def compare(rankings: Rankings) -> PairwiseMatrix:
+    """Count, for each ordered pair of options, the ballots that rank the first above the second."""
     options = rankings.options
-    pairs = {one: dict.fromkeys((other for other in options if other != one), 0) for one in options}
+    pairs = {option: dict.fromkeys((other for other in options if other != option), 0) for option in options}
     for tiers, number in rankings.weights.items():
         ranked = {option for tier in tiers for option in tier}
         below = {*options} if rankings.election.terms.unranked_last else ranked
@@ -42,74 +43,77 @@ def compare(rankings: Rankings) -> PairwiseMatrix:
 
 
 def schulze(rankings: Rankings, drawn: DrawOrder) -> Tally:
-    """Schulze's method with winning votes: M. Schulze, "A new monotonic, clone-independent, reversal symmetric, and
-    Condorcet-consistent single-winner election method" (2011).
+    """Count ranked ballots by the Schulze method, using winning votes.
 
-    A defeat is as strong as the votes of its winner. Defeats that lead from one option to another are a path, which is
-    as strong as its weakest defeat. An option beats another if its strongest path there is stronger than the one back.
+    A defeat's strength is its winner's votes, and a path of defeats is as strong as its weakest link. One
+    option beats another if its strongest path to it is stronger than the strongest path back. See M.
+    Schulze, "A new monotonic, clone-independent, reversal symmetric, and Condorcet-consistent single-winner
+    election method" (2011).
     """
-    compared = compare(rankings)
-    pairs = compared.pairs
+    matrix = compare(rankings)
+    pairs = matrix.pairs
     paths = {
-        one: {other: votes if votes > pairs[other][one] else 0 for other, votes in row.items()}
-        for one, row in pairs.items()
+        option: {other: votes if votes > pairs[other][option] else 0 for other, votes in row.items()}
+        for option, row in pairs.items()
     }
-    for through, onward in paths.items():
+    for via, onward in paths.items():
         for start, row in paths.items():
-            reach = row.get(through, 0)
+            reach = row.get(via, 0)
             if reach:
                 for end, strength in onward.items():
                     if end != start:
                         row[end] = max(row[end], min(reach, strength))
-    beaten = {one: {other for other in row if row[other] > paths[other][one]} for one, row in paths.items()}
-    return _first(beaten, (compared, Paths(paths)), drawn)
+    beaten = {
+        option: {other for other in row if row[other] > paths[other][option]} for option, row in paths.items()
+    }
+    return _first(beaten, (matrix, Paths(paths)), drawn)
 
 
 def ranked_pairs(rankings: Rankings, drawn: DrawOrder) -> Tally:
-    """Ranked pairs with winning votes: T. N. Tideman, "Independence of clones as a criterion for voting rules" (1987).
+    """Count ranked ballots by the ranked pairs method, using winning votes.
 
-    Defeats are locked in, the strongest first, unless one would close a circle with those that are locked in already.
-    Of equally strong defeats all are skipped that close a circle, alone or together.
+    Defeats are locked in, strongest first, unless they would create a cycle. Among equally strong defeats,
+    all those that would create a cycle, alone or together, are skipped. See T. N. Tideman, "Independence of
+    clones as a criterion for voting rules" (1987).
     """
     pairs = compare(rankings)
     beaten: Beaten = {option: set() for option in rankings.options}
-    steps = []
-    defeats = (duel for duel in pairs.duels() if duel.votes > duel.against)
-    for _, equals in groupby(defeats, key=lambda duel: (duel.votes, duel.against)):
-        group = tuple(equals)
-        possible = [duel for duel in group if duel.winner not in beaten[duel.loser]]
-        together = with_defeats(beaten, possible)
-        locked = tuple(duel for duel in possible if duel.winner not in together[duel.loser])
+    rounds = []
+    defeats = (pair for pair in pairs.duels() if pair.votes > pair.against)
+    for _, equal_defeats in groupby(defeats, key=lambda pair: (pair.votes, pair.against)):
+        group = tuple(equal_defeats)
+        possible = [pair for pair in group if pair.winner not in beaten[pair.loser]]
+        combined = with_defeats(beaten, possible)
+        locked = tuple(pair for pair in possible if pair.winner not in combined[pair.loser])
         beaten = with_defeats(beaten, locked)
-        steps.append(Locking(locked, tuple(duel for duel in group if duel not in locked)))
-    return _first(beaten, (pairs, *steps), drawn)
+        rounds.append(Locking(locked, tuple(pair for pair in group if pair not in locked)))
+    return _first(beaten, (pairs, *rounds), drawn)
 
 
 def with_defeats(beaten: Beaten, duels: Iterable[PairwiseResult]) -> Beaten:
-    """Who beats whom when these defeats are added."""
+    """Return a transitively closed copy of the defeat graph with the given defeats added."""
     beaten = {option: set(others) for option, others in beaten.items()}
-    for duel in duels:
-        gained = {duel.loser, *beaten[duel.loser]}
+    for pair in duels:
+        gained = {pair.loser, *beaten[pair.loser]}
         for option, others in beaten.items():
-            if option == duel.winner or duel.winner in others:
+            if option == pair.winner or pair.winner in others:
                 others.update(gained)
     return beaten
 
 
 def _first(beaten: Mapping[int, set[int]], rounds: tuple[Round, ...], drawn: DrawOrder) -> Tally:
-    """The outcome for one seat. First come the options that no other beats, then those that none of the rest beats, and
-    so on."""
-    left, ranking = list(beaten), []
-    while left:
-        top = tuple(one for one in left if not any(one in beaten[other] for other in left))
+    """Rank the options by repeatedly removing the undefeated ones, and elect the first."""
+    remaining, ranking = list(beaten), []
+    while remaining:
+        top = tuple(option for option in remaining if not any(option in beaten[other] for other in remaining))
         ranking.append(top)
-        left = [one for one in left if one not in top]
-    first = ranking[0]
-    if len(first) == 1:
-        return Tally(first, rounds, ranking=tuple(ranking))
+        remaining = [option for option in remaining if option not in top]
+    leaders = ranking[0]
+    if len(leaders) == 1:
+        return Tally(leaders, rounds, ranking=tuple(ranking))
     if drawn:
-        taken = min(first, key=drawn.index)
-        tie = Tie(0, TieSubject.SEAT, first, taken, TieBreakMethod.DRAW)
-        return Tally((taken,), rounds, ties=(tie,), ranking=tuple(ranking))
-    tie = Tie(0, TieSubject.SEAT, first, None, TieBreakMethod.NOBODY)
-    return Tally(first, rounds, tied=first, ties=(tie,), ranking=tuple(ranking))
+        winner = min(leaders, key=drawn.index)
+        tie = Tie(0, TieSubject.SEAT, leaders, winner, TieBreakMethod.DRAW)
+        return Tally((winner,), rounds, ties=(tie,), ranking=tuple(ranking))
+    tie = Tie(0, TieSubject.SEAT, leaders, None, TieBreakMethod.NOBODY)
+    return Tally(leaders, rounds, tied=leaders, ties=(tie,), ranking=tuple(ranking))

@@ -1,4 +1,4 @@
-"""The rounds of a count for people."""
+"""Rendering of the rounds of a count."""
 
 from __future__ import annotations
 
@@ -30,45 +30,46 @@ from commands.polls.tally.outcomes import (
 
 
 def shown(election: BallotSet, rounds: Iterable[Round]) -> Iterator[Block]:
+    """Render each round of a count as headings, tables and paragraphs."""
     elected: set[int] = set()
-    for one in rounds:
-        match one:
+    for tally_round in rounds:
+        match tally_round:
             case TransferRound():
-                yield from _stage(election, one, elected)
-                elected.update(one.elected)
+                yield from _stage(election, tally_round, elected)
+                elected.update(tally_round.elected)
             case PairwiseMatrix():
-                yield from render_pairs(election, one.duels())
+                yield from render_pairs(election, tally_round.duels())
             case Paths():
                 yield Heading(Text("Strongest paths"))
-                yield _table((Text("Path"), Text("Strength"), Text("Back")), _paths(election, one))
+                yield _table((Text("Path"), Text("Strength"), Text("Back")), _paths(election, tally_round))
             case Locking(locked, skipped):
-                for duel in locked:
-                    yield Paragraph(Text("Locked in: {duel}.", duel=_score(election, duel)))
-                for duel in skipped:
-                    score = _score(election, duel)
+                for pair in locked:
+                    yield Paragraph(Text("Locked in: {duel}.", duel=_score(election, pair)))
+                for pair in skipped:
+                    score = _score(election, pair)
                     yield Paragraph(Text("Skipped, since it would close a circle: {duel}.", duel=score))
             case Dropped():
-                yield Paragraph(_dropped(election, one))
-            case Schwartz(members, dropped):
-                yield Paragraph(Text("Schwartz set: {options}.", options=election.shown(*members)))
-                for duel in dropped:
-                    score = _score(election, duel)
+                yield Paragraph(_dropped(election, tally_round))
+            case Schwartz(schwartz_set, dropped):
+                yield Paragraph(Text("Schwartz set: {options}.", options=election.shown(*schwartz_set)))
+                for pair in dropped:
+                    score = _score(election, pair)
                     yield Paragraph(Text("Dropped, as the weakest defeat in it: {duel}.", duel=score))
-            case Totals(totals, most):
-                most_first = sorted(totals.items(), key=lambda row: (-row[1], row[0]))
+            case Totals(totals, max_total):
+                descending = sorted(totals.items(), key=lambda row: (-row[1], row[0]))
                 yield _table(
                     (Text("Option"), Text("Total")),
                     (
-                        (election.shown(option), Text("{number} of {most}", number=total, most=most))
-                        for option, total in most_first
+                        (election.shown(option), Text("{number} of {most}", number=total, most=max_total))
+                        for option, total in descending
                     ),
                 )
             case Houses():
-                yield from _houses(one)
+                yield from _houses(tally_round)
             case Standards():
-                yield from _standards(one)
+                yield from _standards(tally_round)
             case _:
-                assert_never(one)
+                assert_never(tally_round)
 
 
 def render_pairs(election: BallotSet, duels: Iterable[PairwiseResult]) -> Iterator[Block]:
@@ -76,7 +77,7 @@ def render_pairs(election: BallotSet, duels: Iterable[PairwiseResult]) -> Iterat
     yield Heading(Text("Pair by pair"))
     yield _table(
         (Text("Pair"), Text("For"), Text("Against")),
-        ((_pair(election, duel), duel.votes, duel.against) for duel in duels),
+        ((_pair(election, pair), pair.votes, pair.against) for pair in duels),
     )
 
 
@@ -89,12 +90,15 @@ def _stage(election: BallotSet, stage: TransferRound, elected: set[int]) -> Iter
     if not stage.votes:
         return
 
-    def state(option: int) -> LazyText:
+    def format_status(option: int) -> LazyText:
         if option in stage.elected:
             return Text("elected in this round")
         return Text("elected") if option in elected else Text("still in")
 
-    rows = ((election.shown(option), amount(votes), state(option)) for option, votes in stage.votes.items())
+    rows = (
+        (election.shown(option), amount(votes), format_status(option))
+        for option, votes in stage.votes.items()
+    )
     yield _table((Text("Option"), Text("Votes"), Text("State")), rows)
     facts: list[tuple[LazyText, LazyText]] = []
     if stage.quota is not None:
@@ -133,12 +137,12 @@ def _score(election: BallotSet, duel: PairwiseResult) -> LazyText:
 
 
 def _paths(election: BallotSet, paths: Paths) -> Iterator[tuple[LazyText, int, int]]:
-    """Both ways between two options, the stronger one first."""
-    for one, other in combinations(paths.paths, 2):
-        there, back = paths.paths[one][other], paths.paths[other][one]
-        first, second = (one, other) if there >= back else (other, one)
+    """Yield the path strengths between each pair of options, in the stronger direction first."""
+    for option, other in combinations(paths.paths, 2):
+        forward, backward = paths.paths[option][other], paths.paths[other][option]
+        first, second = (option, other) if forward >= backward else (other, option)
         path = Text("{one} to {other}", one=election.shown(first), other=election.shown(second))
-        yield path, max(there, back), min(there, back)
+        yield path, max(forward, backward), min(forward, backward)
 
 
 def _dropped(election: BallotSet, dropped: Dropped) -> LazyText:
@@ -165,7 +169,7 @@ def _dropped(election: BallotSet, dropped: Dropped) -> LazyText:
 
 
 def _houses(round: Houses) -> Iterator[Block]:
-    head = (
+    header = (
         Text("House"),
         Text("Seats"),
         Text("Yes"),
@@ -181,17 +185,17 @@ def _houses(round: Houses) -> Iterator[Block]:
         )
         for house in round.houses
     )
-    yield _table(head, rows)
+    yield _table(header, rows)
     yield Paragraph(Text("Motion: {motion}. Its base is all seats of a house.", motion=Code(round.motion)))
-    for way in round.ways:
+    for threshold in round.ways:
         args: dict[str, TextArg] = {
-            "one": Code(way.one),
-            "others": Code(way.others),
-            "met": _met(met=way.met),
+            "one": Code(threshold.one),
+            "others": Code(threshold.others),
+            "met": _met(met=threshold.met),
         }
-        if not way.others:
+        if not threshold.others:
             yield Paragraph(Text("{one} of one house: {met}.", **args))
-        elif way.others == way.one:
+        elif threshold.others == threshold.one:
             yield Paragraph(Text("{one} of each house: {met}.", **args))
         else:
             yield Paragraph(Text("{one} of one house and {others} of the other: {met}.", **args))
@@ -234,15 +238,20 @@ def _met(*, met: bool) -> Text:
 
 
 def amount(value: Number) -> TextArg:
-    """Votes as people read them: 20, 20.33316, or 20 1/3."""
-    written = number(value)
-    if isinstance(written, int) or "/" not in written:
-        return written if isinstance(written, int) else Code(written)
-    whole, rest = divmod(value.numerator, value.denominator)
-    part = Fraction(rest, value.denominator)
+    """Format a number of votes for display, such as 20, 20.33316 or 20 1/3."""
+    serialized = number(value)
+    if isinstance(serialized, int):
+        return serialized
+    if "/" not in serialized:
+        return Code(serialized)
+    whole, remainder = divmod(value.numerator, value.denominator)
+    part = Fraction(remainder, value.denominator)
     return Text("{whole} {part}", whole=whole, part=part) if whole else part
 
 
 def percent(votes: int, base: int) -> str:
-    """With two decimal places, for people. Nothing is decided by it."""
+    """Format a share as a percentage with two decimal places, or a dash if the base is 0.
+
+    The figure is for display only. Thresholds are tested with exact arithmetic.
+    """
     return f"{100 * votes / base:.2f}%" if base else "–"

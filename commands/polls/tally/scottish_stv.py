@@ -1,15 +1,15 @@
-"""Single transferable vote, as Scotland counts it for several seats.
+"""Single transferable vote, as counted in Scottish local elections.
 
-Scottish Local Government Elections Order 2007 (SSI 2007/42), schedule 1, rules 45 to 52:
+It follows the Scottish Local Government Elections Order 2007 (SSI 2007/42), schedule 1, rules 45 to 52:
 
-- The quota is ballots / (seats + 1), cut to a whole number, and one more (46). Who reaches it is elected (47).
-- Votes above the quota are a surplus. The largest one is passed on first, with every ballot of that option. Each
-  ballot then counts for surplus x its value / votes, cut to five decimal places (48).
-- Without a surplus, the option with the fewest votes is excluded. Its ballots keep their value (50).
-- When as many options are left as seats, they are elected (52).
+- The quota is ballots / (seats + 1), truncated, plus one (46). An option that reaches it is elected (47).
+- The largest surplus is transferred first, using all of that option's ballots. Each ballot's transfer value
+  is surplus x current value / votes, truncated to five decimal places (48).
+- If there is no surplus, the option with the fewest votes is excluded. Its ballots keep their value (50).
+- When the continuing options equal the vacant seats in number, they are elected (52).
 
-A ballot goes to one next option. It stops where it ranks two equally that are still in. If these are its first ones, it
-does not count.
+A ballot becomes non-transferable where it ranks two continuing options equally. It is invalid if it has
+several first preferences.
 """
 
 from __future__ import annotations
@@ -28,66 +28,74 @@ from commands.polls.tally.transfers import Rounds, all_elected, next_tier
 _PLACES: Final = 10**5
 
 _Ballots = Iterable[tuple[Tiers, int, Number]]
-"""Ranking, how many have it, and what each of them counts."""
+"""Tuples of a ranking, its number of ballots and the value of each ballot."""
 
 
 def scottish_stv(rankings: Rankings, drawn: DrawOrder) -> Tally:
-    """The options that the rule elects, in order. Raises `CommandError` where every ballot ranks several options first."""
+    """Count ranked ballots by the Scottish rules for the single transferable vote.
+
+    Raises:
+        CommandError: Every ballot has several first preferences.
+    """
     if len(rankings.options) <= rankings.election.seats:
         return all_elected(rankings)
     ballots = [(tiers, number, 1) for tiers, number in rankings.weights.items() if len(tiers[0]) == 1]
     if not ballots:
         raise nothing_to_count()
-    outcome = with_ties(lambda ties: _count(rankings, ballots, ties), drawn)
-    equal = sum(number for tiers, number in rankings.weights.items() if any(len(tier) > 1 for tier in tiers))
-    if not equal:
-        return outcome
+    tally = with_ties(lambda tie_breaker: _count(rankings, ballots, tie_breaker), drawn)
+    with_equal_ranks = sum(
+        number for tiers, number in rankings.weights.items() if any(len(tier) > 1 for tier in tiers)
+    )
+    if not with_equal_ranks:
+        return tally
     note = Plural(
         "{n} ballot ranks options equally. By this rule it counts as far as it names one at a time.",
         "{n} ballots rank options equally. By this rule they count as far as they name one at a time.",
-        n=equal,
+        n=with_equal_ranks,
     )
-    return replace(outcome, notes=(note,))
+    return replace(tally, notes=(note,))
 
 
 def _count(rankings: Rankings, first: _Ballots, ties: TieBreaker) -> Tally:
     seats, valid = rankings.election.seats, sum(number for _, number, _ in first)
     quota = valid // (seats + 1) + 1
-    rounds = Rounds(seats, valid, ties, set(rankings.options))
+    state = Rounds(seats, valid, ties, set(rankings.options))
     votes: dict[int, Number] = dict.fromkeys(rankings.options, 0)
     piles: dict[int, list[tuple[Tiers, int, Number]]] = {option: [] for option in rankings.options}
-    above: set[int] = set()  # elected, with a surplus that was not passed on yet
+    with_surplus: set[int] = set()  # Elected options whose surplus has not been transferred yet.
 
-    def deal(ballots: _Ballots) -> None:
+    def transfer(ballots: _Ballots) -> None:
         for tiers, number, value in ballots:
-            following = next_tier(tiers, rounds.standing)
-            if len(following) == 1:
-                votes[following[0]] += number * value
-                piles[following[0]].append((tiers, number, value))
+            next_options = next_tier(tiers, state.standing)
+            if len(next_options) == 1:
+                votes[next_options[0]] += number * value
+                piles[next_options[0]].append((tiers, number, value))
 
-    def close(step: RoundAction, moved: tuple[int, ...]) -> None:
-        reached = [option for option in rounds.standing if votes[option] >= quota]
-        elected = rounds.close(step, moved, votes, reached, quota)
-        above.update(option for option in elected if votes[option] > quota)
+    def end_round(action: RoundAction, transferred: tuple[int, ...]) -> None:
+        reached = [option for option in state.standing if votes[option] >= quota]
+        elected = state.close(action, transferred, votes, reached, quota)
+        with_surplus.update(option for option in elected if votes[option] > quota)
 
-    deal(first)
-    close(RoundAction.FIRST, ())
-    while rounds.free:
-        if above:
-            most = max(votes[option] for option in above)
-            option = rounds.take([each for each in above if votes[each] == most], TieSubject.SURPLUS)
-            above.remove(option)
-            share = Fraction(most - quota) / most
-            deal((tiers, number, _cut(share * value)) for tiers, number, value in piles.pop(option))
+    transfer(first)
+    end_round(RoundAction.FIRST, ())
+    while state.free:
+        if with_surplus:
+            max_votes = max(votes[option] for option in with_surplus)
+            option = state.take(
+                [candidate for candidate in with_surplus if votes[candidate] == max_votes], TieSubject.SURPLUS
+            )
+            with_surplus.remove(option)
+            share = Fraction(max_votes - quota) / max_votes
+            transfer((tiers, number, _cut(share * value)) for tiers, number, value in piles.pop(option))
             votes[option] = quota
-            close(RoundAction.SURPLUS, (option,))
+            end_round(RoundAction.SURPLUS, (option,))
         else:
-            excluded = rounds.exclude()
+            excluded = state.exclude()
             for option in excluded:
                 del votes[option]
-                deal(piles.pop(option))
-            close(RoundAction.EXCLUSION, excluded)
-    return rounds.outcome()
+                transfer(piles.pop(option))
+            end_round(RoundAction.EXCLUSION, excluded)
+    return state.outcome()
 
 
 def _cut(value: Fraction) -> Fraction:

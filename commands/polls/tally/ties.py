@@ -1,9 +1,9 @@
-"""Ties in a count by rounds: the earlier rounds break them first, then a public draw.
+"""Tie-breaking in a count by rounds: first by earlier rounds, then by a public draw.
 
-Of the earlier rounds, the most recent one in which the tied options differed decides (Scottish Local Government
-Elections Order 2007, rules 49 and 51). A draw puts all options in one order (RFC 3797). Of those that tie, the first
-drawn is preferred: it is elected, stays in, or has its surplus passed on first. Without a draw every way to break the
-tie is tried. Only what all of them agree on is a result.
+The most recent round in which the tied options had different totals decides (Scottish Local Government
+Elections Order 2007, rules 49 and 51). Failing that, a draw orders all options (RFC 3797) and favours the
+one drawn first: it is elected, avoids exclusion, or has its surplus transferred first. Without a draw,
+every way of breaking the tie is tried, and only the options that win in all of them are elected.
 """
 
 from __future__ import annotations
@@ -16,79 +16,89 @@ from commands.polls.tally.elections import DrawOrder
 from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject, TransferRound, Votes
 
 _MOST_WAYS: Final = 24
-"""Ways to break ties that are tried. With more, all that are still in count as tied."""
+"""The most alternative tie-breaks to try. Beyond this, all continuing options are reported as tied."""
 
 
 @dataclass(slots=True)
 class TieBreaker:
-    """Breaks the ties of one count, and remembers them."""
+    """The tie-breaking state of one count, which records every tie."""
 
     drawn: DrawOrder = ()
     script: tuple[int, ...] = ()
-    """What to take in the first ties that nothing else breaks."""
+    """The options to select, in order, in the first ties that nothing else breaks."""
     ties: list[Tie] = field(default_factory=list)
     unbroken: list[tuple[tuple[int, ...], int]] = field(default_factory=list)
-    """The ties that nothing broke, and what was taken."""
+    """Each tie that nothing broke, with the option that was provisionally selected."""
 
     def take(self, round: int, tied: Sequence[int], over: TieSubject, earlier: Sequence[Votes]) -> int:
-        """The option to exclude, or to prefer otherwise. `earlier` are the votes of each round before, oldest first."""
-        between = left = tuple(sorted(tied))
+        """Select the tied option to exclude or to favour, depending on `subject`, and record the tie.
+
+        `earlier_rounds` holds the votes of each previous round, oldest first.
+        """
+        between = remaining = tuple(sorted(tied))
         if len(between) == 1:
             return between[0]
-        wanted = min if over is TieSubject.EXCLUSION else max
+        extreme = min if over is TieSubject.EXCLUSION else max
         for votes in reversed(earlier):
-            best = wanted(votes[option] for option in left)
-            left = tuple(option for option in left if votes[option] == best)
-        if len(left) == 1:
-            taken, by = left[0], TieBreakMethod.EARLIER
+            best = extreme(votes[option] for option in remaining)
+            remaining = tuple(option for option in remaining if votes[option] == best)
+        if len(remaining) == 1:
+            selected, method = remaining[0], TieBreakMethod.EARLIER
         elif self.drawn:
-            taken, by = (
-                (max if over is TieSubject.EXCLUSION else min)(left, key=self.drawn.index),
-                TieBreakMethod.DRAW,
-            )
+            select = max if over is TieSubject.EXCLUSION else min
+            selected, method = select(remaining, key=self.drawn.index), TieBreakMethod.DRAW
         else:
-            at = len(self.unbroken)
-            taken, by = self.script[at] if at < len(self.script) else left[0], TieBreakMethod.NOBODY
-            self.unbroken.append((left, taken))
-        self.ties.append(Tie(round, over, between, taken, by))
-        return taken
+            index = len(self.unbroken)
+            selected, method = (
+                self.script[index] if index < len(self.script) else remaining[0],
+                TieBreakMethod.NOBODY,
+            )
+            self.unbroken.append((remaining, selected))
+        self.ties.append(Tie(round, over, between, selected, method))
+        return selected
 
     def other_ways(self) -> list[tuple[int, ...]]:
-        """The scripts that take something else in a tie that this script did not cover."""
-        taken = tuple(each for _, each in self.unbroken)
+        """List the sequences of forced choices that break a provisionally resolved tie differently."""
+        selections = tuple(selected for _, selected in self.unbroken)
         return [
-            (*taken[:at], other)
-            for at, (tied, _) in enumerate(self.unbroken)
-            if at >= len(self.script)
+            (*selections[:index], other)
+            for index, (tied, _) in enumerate(self.unbroken)
+            if index >= len(self.script)
             for other in tied
-            if other != taken[at]
+            if other != selections[index]
         ]
 
 
 def with_ties(count: Callable[[TieBreaker], Tally], drawn: DrawOrder) -> Tally:
-    """The result of a count by rounds, for each way in which its ties can break."""
+    """Run a count by rounds, recounting with every alternative if a tie cannot be broken.
+
+    If the alternatives elect different options, the tally stops at the first unbroken tie and reports the
+    options that could still win as tied.
+    """
     first = TieBreaker(drawn)
-    outcome = count(first)
-    possible = certain = frozenset(outcome.winners)
-    waiting, tried = first.other_ways(), 0
-    while waiting and tried < _MOST_WAYS:
-        ties, tried = TieBreaker(script=waiting.pop()), tried + 1
-        winners = frozenset(count(ties).winners)
+    tally = count(first)
+    possible = certain = frozenset(tally.winners)
+    pending, tried = first.other_ways(), 0
+    while pending and tried < _MOST_WAYS:
+        tie_breaker, tried = TieBreaker(script=pending.pop()), tried + 1
+        winners = frozenset(count(tie_breaker).winners)
         possible, certain = possible | winners, certain & winners
-        waiting += ties.other_ways()
-    if not waiting and possible == certain:
-        alike = (
+        pending += tie_breaker.other_ways()
+    if not pending and possible == certain:
+        resolved = (
             replace(tie, by=TieBreakMethod.ALIKE) if tie.by is TieBreakMethod.NOBODY else tie
             for tie in first.ties
         )
-        return replace(outcome, ties=tuple(alike))
-    # The count stands up to the first tie that nothing broke.
-    *broken, open_ = first.ties[: [tie.by for tie in first.ties].index(TieBreakMethod.NOBODY) + 1]
-    stages = [stage for stage in outcome.rounds if isinstance(stage, TransferRound)][: open_.round - 1]
-    if waiting:
-        certain = frozenset(option for stage in stages for option in stage.elected)
-        possible = frozenset(stages[-1].votes)
-    sure = tuple(option for option in outcome.winners if option in certain)
+        return replace(tally, ties=tuple(resolved))
+    # The rounds are valid only up to the first unbroken tie.
+    *broken, unbroken_tie = first.ties[: [tie.by for tie in first.ties].index(TieBreakMethod.NOBODY) + 1]
+    rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)][
+        : unbroken_tie.round - 1
+    ]
+    if pending:
+        certain = frozenset(option for round_ in rounds for option in round_.elected)
+        possible = frozenset(rounds[-1].votes)
+    elected = tuple(option for option in tally.winners if option in certain)
     tied = tuple(sorted(possible - certain))
-    ties_ = (*broken, replace(open_, taken=None))
-    return replace(outcome, winners=sure + tied, tied=tied, ties=ties_, rounds=tuple(stages))
+    reported_ties = (*broken, replace(unbroken_tie, taken=None))
+    return replace(tally, winners=elected + tied, tied=tied, ties=reported_ties, rounds=tuple(rounds))

@@ -1,6 +1,6 @@
-"""Approval and score: the options with the most approvals or points take the seats.
+"""Approval and score voting, in which the options with the highest totals fill the seats.
 
-Options that tie for the last seats share them, unless a draw takes some of them.
+A tie for the last seats stands unless a draw breaks it.
 """
 
 from __future__ import annotations
@@ -12,7 +12,11 @@ from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject
 
 
 def approval(election: BallotSet, drawn: DrawOrder) -> Tally:
-    """A ballot that ranks options approves all of them. Raises `CommandError` for ballots of other kinds."""
+    """Count by approval voting. A ranked ballot approves every option that it ranks.
+
+    Raises:
+        CommandError: There are no ballots, or some are neither approvals nor rankings.
+    """
     totals = dict.fromkeys(election.standing, 0)
     for ballot, weight in election.ballots.items():
         match ballot:
@@ -30,7 +34,11 @@ def approval(election: BallotSet, drawn: DrawOrder) -> Tally:
 
 
 def score(election: BallotSet, drawn: DrawOrder) -> Tally:
-    """Raises `CommandError` for ballots without scores."""
+    """Count by score voting. An unscored option receives the lowest score.
+
+    Raises:
+        CommandError: There are no ballots, or some are not score ballots.
+    """
     lowest, highest = election.terms.scale
     totals = dict.fromkeys(election.standing, 0)
     for ballot, weight in election.ballots.items():
@@ -46,7 +54,7 @@ def score(election: BallotSet, drawn: DrawOrder) -> Tally:
 
 
 def _most(election: BallotSet, totals: dict[int, int], highest: int, drawn: DrawOrder) -> Tally:
-    """`highest` is the most that one ballot can give to an option."""
+    """Elect the options with the highest totals. `max_score` is the most that one ballot can give an option."""
     ballots = sum(election.ballots.values())
     if not ballots:
         raise nothing_to_count()
@@ -58,15 +66,15 @@ def _most(election: BallotSet, totals: dict[int, int], highest: int, drawn: Draw
     tied: tuple[int, ...] = ()
     ties: list[Tie] = []
     for tier in ranking:
-        free = election.seats - len(winners)
-        if len(tier) <= free:
+        vacant_seats = election.seats - len(winners)
+        if len(tier) <= vacant_seats:
             winners += tier
-        elif free and drawn:
-            for taken in sorted(tier, key=drawn.index)[:free]:
-                waiting = tuple(option for option in tier if option not in winners)
-                winners.append(taken)
-                ties.append(Tie(0, TieSubject.SEAT, waiting, taken, TieBreakMethod.DRAW))
-        elif free:
+        elif vacant_seats and drawn:
+            for winner in sorted(tier, key=drawn.index)[:vacant_seats]:
+                still_tied = tuple(option for option in tier if option not in winners)
+                winners.append(winner)
+                ties.append(Tie(0, TieSubject.SEAT, still_tied, winner, TieBreakMethod.DRAW))
+        elif vacant_seats:
             tied = tier
             ties.append(Tie(0, TieSubject.SEAT, tier, None, TieBreakMethod.NOBODY))
             break

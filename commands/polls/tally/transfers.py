@@ -1,4 +1,4 @@
-"""What the rules share that count in rounds, in which votes pass from option to option."""
+"""State and helpers shared by the transferable vote methods: instant run-off, Scottish STV and Meek STV."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ from commands.polls.tally.ties import TieBreaker
 
 @dataclass(slots=True)
 class Rounds:
-    """A count as it goes on."""
+    """The mutable state of a transferable vote count in progress."""
 
     seats: int
     ballots: int
     ties: TieBreaker
     standing: set[int]
-    """The options that are still in: neither elected nor excluded."""
+    """The options that are neither elected nor excluded."""
     elected: list[int] = field(default_factory=list)
     stages: list[TransferRound] = field(default_factory=list)
 
     @property
     def free(self) -> int:
-        """Seats that nobody has yet."""
+        """The number of seats not yet filled."""
         return self.seats - len(self.elected)
 
     def close(
@@ -37,7 +37,10 @@ class Rounds:
         quota: Number | None = None,
         keep: Votes = MappingProxyType({}),
     ) -> tuple[int, ...]:
-        """Ends a round: elects those who `reached` what is needed, and all others when the seats suffice for them."""
+        """Record a round and return the options elected in it.
+
+        The options in `reached` are elected, as are all continuing options if there are enough seats for them.
+        """
         elected = _most_first(reached, votes)
         self.standing.difference_update(elected)
         if len(self.standing) <= self.free - len(elected):
@@ -60,42 +63,46 @@ class Rounds:
         return elected
 
     def exclude(self, apart: Number = 0) -> tuple[int, ...]:
-        """Excludes the option with the fewest votes. Those that are not more than `apart` from it tie with it.
+        """Exclude the option with the fewest votes, treating options within `tolerance` of it as tied.
 
-        Options without any vote go together. They pass nothing on, so their order makes no difference.
+        Options with no votes are excluded together, because they transfer nothing and their order is
+        irrelevant. Return the excluded options.
         """
         votes = self.stages[-1].votes
-        gone = tuple(option for option in sorted(self.standing) if not votes[option])
-        if len(gone) < 2 or len(self.standing) - len(gone) < self.free:
+        excluded = tuple(option for option in sorted(self.standing) if not votes[option])
+        if len(excluded) < 2 or len(self.standing) - len(excluded) < self.free:
             limit = min(votes[option] for option in self.standing) + apart
-            gone = (
-                self.take([each for each in self.standing if votes[each] <= limit], TieSubject.EXCLUSION),
+            excluded = (
+                self.take(
+                    [option for option in self.standing if votes[option] <= limit], TieSubject.EXCLUSION
+                ),
             )
-        self.standing.difference_update(gone)
-        return gone
+        self.standing.difference_update(excluded)
+        return excluded
 
     def take(self, tied: Collection[int], over: TieSubject) -> int:
-        """One of these options, as `TieBreaker.take` says."""
-        earlier = [stage.votes for stage in self.stages[:-1]]
+        """Select one of the tied options with `TieBreaker.break_tie`, using the earlier rounds of this count."""
+        earlier = [round_.votes for round_ in self.stages[:-1]]
         return self.ties.take(len(self.stages) + 1, tuple(tied), over, earlier)
 
     def outcome(self) -> Tally:
+        """Return the tally of the rounds so far."""
         return Tally(tuple(self.elected), tuple(self.stages))
 
 
 def _most_first(options: Collection[int], votes: Votes) -> tuple[int, ...]:
-    """In the order in which one round elects them."""
+    """Sort options by votes, descending, which is their order of election within a round."""
     return tuple(sorted(options, key=lambda option: (-votes[option], option)))
 
 
 def next_tier(tiers: Tiers, standing: Collection[int]) -> tuple[int, ...]:
-    """The best-ranked options that are still in. Several where a ballot ranks them equally, none at its end."""
+    """List a ballot's highest-ranked continuing options: several if ranked equally, none if it is exhausted."""
     for tier in tiers:
-        if left := tuple(option for option in tier if option in standing):
-            return left
+        if options := tuple(option for option in tier if option in standing):
+            return options
     return ()
 
 
 def all_elected(rankings: Rankings) -> Tally:
-    """The outcome where no more options stand than there are seats."""
+    """Return a tally that elects every option, for an election with no more options than seats."""
     return Tally(rankings.options, (TransferRound(1, RoundAction.LAST, (), {}, 0, elected=rankings.options),))

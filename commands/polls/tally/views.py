@@ -1,4 +1,4 @@
-"""A count for people: what happened in each round, how ties were broken, and who won."""
+"""Rendering of a complete count: its rounds, its tie-breaks and its result."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from commands.polls.tally.outcomes import PairwiseMatrix, Tally, Tie, TieBreakMe
 
 
 def page(election: BallotSet, rule: str, outcome: Tally) -> tuple[Block, ...]:
-    """The whole count, the result last."""
+    """Render a full report of a count, ending with the result."""
     return (
         FieldList(tuple(_facts(election, rule))),
         Paragraph(rule_named(rule).about),
@@ -38,21 +38,24 @@ def _facts(election: BallotSet, rule: str) -> Iterator[tuple[LazyText, LazyText]
 
 
 def _order(election: BallotSet, outcome: Tally) -> Iterator[Block]:
-    """The whole order, where the rounds do not show it."""
-    if not any(isinstance(one, PairwiseMatrix) for one in outcome.rounds) or len(outcome.ranking) < 2:
+    """Render the full ranking of a pairwise method, whose rounds do not show it."""
+    if (
+        not any(isinstance(tally_round, PairwiseMatrix) for tally_round in outcome.rounds)
+        or len(outcome.ranking) < 2
+    ):
         return
     yield Heading(Text("The whole order"))
     rows: list[tuple[LazyText, ...]] = []
     for tier in outcome.ranking:
-        place = Text("{number}", number=len(rows) + 1)
-        rows += [(place, election.shown(option)) for option in tier]
+        rank = Text("{number}", number=len(rows) + 1)
+        rows += [(rank, election.shown(option)) for option in tier]
     yield Table((Text("Place"), Text("Option")), tuple(rows))
 
 
 def _tie(election: BallotSet, tie: Tie) -> LazyText:
-    """What tied, and how it was broken: two sentences."""
+    """Describe a tie and how it was broken."""
     tied = election.shown(*tie.between)
-    what = {
+    description = {
         TieSubject.SEAT: Text("{tied} tied for a seat.", tied=tied),
         TieSubject.EXCLUSION: Text("Round {n}: {tied} tied for being excluded.", n=tie.round, tied=tied),
         TieSubject.SURPLUS: Text(
@@ -60,18 +63,22 @@ def _tie(election: BallotSet, tie: Tie) -> LazyText:
         ),
     }[tie.over]
     if tie.taken is None:
-        return Text("{what} Nothing breaks this tie.", what=what)
-    taken = election.shown(tie.taken)
+        return Text("{what} Nothing breaks this tie.", what=description)
+    selected = election.shown(tie.taken)
     match tie.by:
         case TieBreakMethod.EARLIER:
-            return Text("{what} The earlier rounds told them apart: it was {taken}.", what=what, taken=taken)
+            return Text(
+                "{what} The earlier rounds told them apart: it was {taken}.", what=description, taken=selected
+            )
         case TieBreakMethod.DRAW:
-            return Text("{what} The draw fell on {taken}.", what=what, taken=taken)
+            return Text("{what} The draw fell on {taken}.", what=description, taken=selected)
         case TieBreakMethod.CASTING:
-            return Text("{what} The casting vote chose {taken}.", what=what, taken=taken)
+            return Text("{what} The casting vote chose {taken}.", what=description, taken=selected)
         case TieBreakMethod.ALIKE | TieBreakMethod.NOBODY:
             return Text(
-                "{what} It was {taken} here. The same are elected in any case.", what=what, taken=taken
+                "{what} It was {taken} here. The same are elected in any case.",
+                what=description,
+                taken=selected,
             )
 
 
@@ -79,20 +86,20 @@ def _result(election: BallotSet, rule: str, outcome: Tally) -> Iterator[LazyText
     if outcome.carried is not None:
         yield Text("Carried.") if outcome.carried else Text("Not carried.")
         return
-    sure = [option for option in outcome.winners if option not in outcome.tied]
-    if sure:
+    elected = [option for option in outcome.winners if option not in outcome.tied]
+    if elected:
         yield Plural(
             "Elected: {options}.",
             "Elected, in this order: {options}.",
-            n=len(sure),
-            options=election.shown(*sure),
+            n=len(elected),
+            options=election.shown(*elected),
         )
     if not outcome.tied:
         return
     yield Plural(
         "Not decided: {tied} tie for {n} seat.",
         "Not decided: {tied} tie for {n} seats.",
-        n=min(election.seats, len(election.standing)) - len(sure),
+        n=min(election.seats, len(election.standing)) - len(elected),
         tied=election.shown(*outcome.tied),
     )
     if rule == "debian":

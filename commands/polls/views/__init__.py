@@ -1,1 +1,1 @@
-"""What polls look like, from values to blocks."""
+"""Pure functions that render polls as blocks and localisable text."""

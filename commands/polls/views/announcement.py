@@ -1,4 +1,4 @@
-"""The lines that tell a channel what became of a question, or remind it of one."""
+"""Channel messages that announce a poll's outcome or remind members to vote."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from storage.polls.polls import Poll
 
 
 class Announced(NamedTuple):
-    """`card`: where the question stands in this channel, if it does."""
+    """A poll's outcome to announce, with the poll's card in the same channel if there is one."""
 
     poll: Poll
     outcome: PollOutcome
@@ -25,12 +25,12 @@ class Announced(NamedTuple):
 
 
 def in_chat(announced: Sequence[Announced]) -> tuple[Block, ...]:
-    """One line for each. It leads to the card, which has the rest."""
+    """Render one status line for each outcome, linked to the card that has the details."""
     return tuple(map(_line, announced))
 
 
 def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
-    """On a mailing list no card is edited, so the post has it all."""
+    """Render outcomes in full for a mailing list, where there is no card to update."""
     for poll, outcome, _ in announced:
         yield _line(Announced(poll, outcome, None))
         if not outcome.stands_alone:
@@ -41,7 +41,7 @@ def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
 
 
 def notification(announced: Sequence[Announced]) -> LazyText:
-    """The line for phones."""
+    """Format a push notification that gives the first outcome and counts the others."""
     poll, outcome, _ = announced[0]
     line = outcome.headline(_title(poll))
     if len(announced) == 1:
@@ -57,13 +57,13 @@ def notification(announced: Sequence[Announced]) -> LazyText:
 def _line(announced: Announced) -> StatusLine:
     poll, outcome, card = announced
     if outcome.stands_alone:
-        more = (Text("{question}", question=Link(poll.short, card)),) if card else ()
-        return replace(outcome.line, text=join_sentences(outcome.text, *more))
+        card_link = (Text("{question}", question=Link(poll.short, card)),) if card else ()
+        return replace(outcome.line, text=join_sentences(outcome.text, *card_link))
     return StatusLine(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
 
 
 def reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:
-    """People vote on the card, so it has no buttons."""
+    """Render a reminder of a poll's deadline. It has no buttons, because members vote on the card."""
     closes = StatusLine(Text("Closes {closes}:", closes=RelativeTime(poll.closes_at)), _linked(poll, card))
     return (closes, Paragraph(SILENCE)) if load_rules(poll.rules).assents else (closes,)
 
@@ -73,7 +73,7 @@ def _linked(poll: Poll, card: MessageRef | None) -> LazyText:
 
 
 def _title(poll: Poll) -> LazyText:
-    """The title of a part says little by itself."""
+    """Format the question, preceded for an item by its short id, since its title alone says little."""
     return (
         Text("{part} {title}", part=poll.short, title=poll.question) if poll.part else verbatim(poll.question)
     )

@@ -1,4 +1,4 @@
-"""The card of a poll in its channels: the question, the buttons, and one grey line. Rules stand in Details."""
+"""A poll's card: the question, the vote buttons and a footer. The rules are shown in the details."""
 
 from __future__ import annotations
 
@@ -44,29 +44,27 @@ from commands.polls.rules.methods import OBJECT, BallotType, VotingMethod
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.results import ResultRow
 from commands.polls.rules.time_slots import STAMP
-from commands.polls.views import edits, elections, items, result
-from commands.polls.views import labels as words
+from commands.polls.views import edits, elections, items, labels, result
 from commands.polls.views.labels import make_poll_button
 from storage.polls.polls import Poll, PollBase
-from storage.polls.states import ChangeKind, Visibility
-from storage.polls.states import PollStatus as Stage
+from storage.polls.states import ChangeKind, PollStatus, Visibility
 
 MOST_BUTTONS = 4
-"""Answers that have a button each; more are a menu."""
+"""The most options that get a button each. More are shown in a select menu."""
 LONGEST_BUTTON = 20
-"""Characters of an answer on a button."""
+"""The longest option, in characters, that is shown on a button."""
 MOST_LISTED = 5
-"""Answers that are listed above a menu, which has them all."""
+"""The most options that are listed above the select menu, which has all of them."""
 ONE_LINE = 80
-"""Answers stand in one line if they have at most so many characters together."""
+"""The longest list of options, in characters, that is shown on one line."""
 LONGEST_REASON = 100
-"""Characters of an objection, or of its answer, on the card."""
+"""The most characters of an objection, or of the response to it, that the card shows."""
 NAMED = 2
-"""Stakeholder groups that are named; more are counted."""
+"""The most stakeholder groups that are named. More are only counted."""
 
 _DETAILS = Text("Details")
 _MANIFOLD = r",\s|\s(?:{and}|&)\s"
-"""In an answer that reads like several: `Paris, France`."""
+"""A separator that makes one option look like several, as in "Paris, France"."""
 SILENCE = Text("If you do not reply, you count as agreeing.")
 ASKS = {
     VotingMethod.APPROVAL: (Text("You can choose more than one."), Text("Choose answers")),
@@ -75,7 +73,7 @@ ASKS = {
     VotingMethod.AVAILABILITY: (Text("Choose all times that suit you."), Text("Choose times")),
     VotingMethod.HUM: (Text("Hum for each answer. Nobody sees who hummed."), Text("Hum")),
 }
-"""What to do, and the button that opens the window for it."""
+"""For each method that needs a ballot form, the instruction and the label of the button that opens it."""
 SEEN = {
     Visibility.OPEN: Text("Names are shown at once."),
     Visibility.AFTER: Text("Names are shown after it closes."),
@@ -84,49 +82,61 @@ SEEN = {
 
 
 def card(details: PollDetails) -> tuple[Block, ...]:
+    """Render the card of a scheduled, open or ended poll."""
     poll = details.poll
     heading = Heading(verbatim(poll.question))
-    show = make_poll_button(poll, _DETAILS, "poll show")
-    if details.outcome is not None:  # What people wrote stands behind Details, but for why it was cancelled.
-        said = details.outcome.blocks if poll.state == Stage.WITHDRAWN else (details.outcome.line,)
-        bars = by_stakeholder(details) if details.rules.group_threshold and _groups_disagree(details) else ()
-        return heading, *said, *bars, ButtonRow((show,)), _closed(details)
-    if poll.state == Stage.SCHEDULED:
+    details_button = make_poll_button(poll, _DETAILS, "poll show")
+    if details.outcome is not None:  # Free text is left to the details, except for a cancellation reason.
+        outcome_blocks = (
+            details.outcome.blocks if poll.state == PollStatus.WITHDRAWN else (details.outcome.line,)
+        )
+        breakdown = (
+            by_stakeholder(details) if details.rules.group_threshold and _groups_disagree(details) else ()
+        )
+        return heading, *outcome_blocks, *breakdown, ButtonRow((details_button,)), _closed(details)
+    if poll.state == PollStatus.SCHEDULED:
         opens = Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
-        return heading, Paragraph(opens), ButtonRow((show,)), _grey_line(details)
+        return heading, Paragraph(opens), ButtonRow((details_button,)), _grey_line(details)
     return (
         heading,
         *_lines(details),
         *_objections(details),
         *_listed(poll),
-        *vote_buttons(poll, more=(show,)),
+        *vote_buttons(poll, more=(details_button,)),
         _grey_line(details, _time(details), *_missing_groups(details)),
     )
 
 
 def on_list(details: PollDetails, parts: Iterable[Poll]) -> tuple[Block, ...]:
-    """A question on a mailing list, where nothing is edited: only what stays true."""
+    """Render a poll for a mailing list. Emails cannot be edited, so it has only facts that stay true."""
     poll = details.poll
-    told = [Paragraph(verbatim(poll.text))] if poll.text else []
-    if names := [Text("{number} {title}", number=part.part, title=part.question) for part in parts]:
-        told.append(Paragraph(phrases.join_lines(*names)))
+    background = [Paragraph(verbatim(poll.text))] if poll.text else []
+    if item_titles := [Text("{number} {title}", number=item.part, title=item.question) for item in parts]:
+        background.append(Paragraph(phrases.join_lines(*item_titles)))
     lines: list[LazyText] = [Text("Closes {closes}.", closes=poll.closes_at)]
     if details.rules.assents:
         lines.append(SILENCE)
     if poll.method == VotingMethod.NAMES:
         lines.append(elections.THEN)
-    show = ButtonRow((make_poll_button(poll, _DETAILS, "poll show"),))
-    return Heading(verbatim(poll.question)), *told, *map(Paragraph, lines), show, _grey_line(details)
+    details_row = ButtonRow((make_poll_button(poll, _DETAILS, "poll show"),))
+    return (
+        Heading(verbatim(poll.question)),
+        *background,
+        *map(Paragraph, lines),
+        details_row,
+        _grey_line(details),
+    )
 
 
 def subject_on_list(poll: Poll) -> LazyText:
+    """Format the subject of the email that announces a poll on a mailing list."""
     if poll.method == VotingMethod.NAMES:
         return elections.notification(poll)
     return Text("Vote by {day}: {question}", day=ShortDay(poll.closes_at), question=poll.question)
 
 
 def notification(poll: Poll) -> LazyText:
-    """The line for phones."""
+    """Format the push notification for a card: the question and its deadline."""
     until = RelativeTime(poll.closes_at)
     if load_rules(poll.rules).assents:
         return Text(
@@ -138,7 +148,7 @@ def notification(poll: Poll) -> LazyText:
 
 
 def _lines(details: PollDetails) -> Iterable[Block]:
-    """Only what changes your answer."""
+    """Render the notices that could affect how someone votes."""
     poll = details.poll
     sentences: list[LazyText] = [items.how_many(poll)] if poll.parts else []
     if poll.parts and details.raised.standing:
@@ -153,18 +163,18 @@ def _lines(details: PollDetails) -> Iterable[Block]:
         sentences.append(Text("Passes if nobody objects."))
     sentences += elections.withdrawn(details.candidates)
     if sentences:
-        yield Paragraph(words.join_sentences(*sentences))
+        yield Paragraph(labels.join_sentences(*sentences))
     if details.last_time is not None:
         yield Paragraph(Text("Last time: {answers}", answers=details.last_time.text))
     yield from edits.on_card(details.changes)
-    if lost := [change.at for change in details.changes if change.kind == ChangeKind.RENEWED]:
+    if restart_times := [change.at for change in details.changes if change.kind == ChangeKind.RENEWED]:
         yield StatusLine(
-            Text("Votes were lost on {day}.", day=ShortDay(lost[-1])), Text("Please vote again.")
+            Text("Votes were lost on {day}.", day=ShortDay(restart_times[-1])), Text("Please vote again.")
         )
 
 
 def _missing_groups(details: PollDetails) -> Iterator[LazyText]:
-    """Where each stakeholder group has a say: those that have not voted, once somebody has."""
+    """Name the stakeholder groups without a vote, if each group must agree and voting has begun."""
     if not (details.rules.group_threshold and details.turnout):
         return
     groups = [size.stakeholder for size in details.roll if size.stakeholder and size.seats]
@@ -179,24 +189,24 @@ def _missing_groups(details: PollDetails) -> Iterator[LazyText]:
 
 def _time(details: PollDetails) -> LazyText:
     closes, rules = RelativeTime(details.poll.closes_at), details.rules
-    voted, seats, objects = details.turnout, details.seats, details.raised.standing
-    if objects and any(change.kind == ChangeKind.PUT_OFF for change in details.changes):
+    voted, eligible, open_objections = details.turnout, details.seats, details.raised.standing
+    if open_objections and any(change.kind == ChangeKind.PUT_OFF for change in details.changes):
         return Text("Closes {closes}, later than planned: there is a new objection.", closes=closes)
     until = Text("Closes {closes}.", closes=closes)
     if rules.assents and voted >= details.needed:
-        return until if objects else words.join_sentences(until, Text("Nobody objects so far."))
+        return until if open_objections else labels.join_sentences(until, Text("Nobody objects so far."))
     if rules.assents and not voted and details.needed == 1:
-        return words.join_sentences(until, Text("Nobody has agreed yet."))
+        return labels.join_sentences(until, Text("Nobody has agreed yet."))
     if voted >= details.needed:
-        return words.join_sentences(until, Text("{voted} of {seats} voted.", voted=voted, seats=seats))
-    return words.join_sentences(
+        return labels.join_sentences(until, Text("{voted} of {seats} voted.", voted=voted, seats=eligible))
+    return labels.join_sentences(
         until,
         Plural(
             "{voted} of {seats} voted, {n} needed.",
             "{voted} of {seats} voted, {n} needed.",
             n=details.needed,
             voted=voted,
-            seats=seats,
+            seats=eligible,
         ),
     )
 
@@ -205,25 +215,29 @@ def _objections(details: PollDetails) -> Iterable[Block]:
     latest, count = details.raised.latest, len(details.raised.standing)
     if latest is None or details.poll.parts:
         return
-    reason, who = _short(latest.text), words.author(latest)
-    others = sum(each.objection_id == latest.id for each in details.raised.supporters)
+    reason, author = _short(latest.text), labels.author(latest)
+    supporter_count = sum(supporter.objection_id == latest.id for supporter in details.raised.supporters)
     if count > 1:
-        word: LazyText = Plural("{n} objection is open.", "{n} objections are open.", n=count)
-        reason = Text("The latest, from {who}: {reason}", who=who, reason=reason)
-    elif others:
-        word = Plural("{who} and {n} other object.", "{who} and {n} others object.", n=others, who=who)
+        label: LazyText = Plural("{n} objection is open.", "{n} objections are open.", n=count)
+        reason = Text("The latest, from {who}: {reason}", who=author, reason=reason)
+    elif supporter_count:
+        label = Plural(
+            "{who} and {n} other object.", "{who} and {n} others object.", n=supporter_count, who=author
+        )
     else:
-        word = Text("{who} still objects.", who=who) if latest.kept else Text("{who} objects.", who=who)
-    stops = _is_blocked_by_one(details)
-    yield StatusLine(Text("Blocked: {why}", why=word) if stops else word, reason, Tone.CARE)
-    if latest.answer and not latest.kept:  # Else it has the last word.
+        label = (
+            Text("{who} still objects.", who=author) if latest.kept else Text("{who} objects.", who=author)
+        )
+    is_blocking = _is_blocked_by_one(details)
+    yield StatusLine(Text("Blocked: {why}", why=label) if is_blocking else label, reason, Tone.CARE)
+    if latest.answer and not latest.kept:  # A maintained objection has the last word.
         yield StatusLine(
             Text("{name} answers:", name=phrases.name_or_erased(latest.answerer)), _short(latest.answer)
         )
 
 
 def _is_blocked_by_one(details: PollDetails) -> bool:
-    """Whether it cannot pass while a single objection is open."""
+    """Return whether a single open objection prevents the poll from passing."""
     return OBJECT in details.rules.method.traits.stops and not details.rules.declared
 
 
@@ -232,27 +246,30 @@ def _short(reason: str) -> LazyText:
 
 
 def vote_buttons(poll: PollBase, *, more: tuple[Button, ...] = ()) -> tuple[Block, ...]:
-    """A button for each answer, or one that opens the window, or a menu; `more` stand behind them."""
+    """Render a button for each choice, a select menu, or a button that opens the ballot form.
+
+    `extra_buttons` are placed after these controls.
+    """
     if poll.parts:
         return (ButtonRow((*items.buttons(poll), *more)),)
     method = VotingMethod(poll.method)
     if method in ASKS:
-        return (ButtonRow((words.vote_button(poll, ASKS[method][1]), *more)),)
-    offered = list_choices(load_rules(poll.rules), poll.options)
-    labels = [words.format_button_label(poll.options, pick) for pick in offered]
-    if method.traits.form is BallotType.ANSWER and len(offered) > MOST_BUTTONS:
-        return (_menu(poll, Text("Choose your position"), offered), *_row(more))
+        return (ButtonRow((labels.vote_button(poll, ASKS[method][1]), *more)),)
+    choices = list_choices(load_rules(poll.rules), poll.options)
+    captions = [labels.format_button_label(poll.options, choice) for choice in choices]
+    if method.traits.form is BallotType.ANSWER and len(choices) > MOST_BUTTONS:
+        return (_menu(poll, Text("Choose your position"), choices), *_row(more))
     if method.has_options:
-        offered = offered[: len(poll.options)]
+        choices = choices[: len(poll.options)]
         if not _fit_on_buttons(poll):
-            return (_menu(poll, Text("Choose one answer"), offered), *_row(more))
-    pressed = [
+            return (_menu(poll, Text("Choose one answer"), choices), *_row(more))
+    buttons = [
         make_poll_button(poll, label, "objection raise")
-        if pick == OBJECT
-        else words.vote_button(poll, label, choice=pick)
-        for pick, label in zip(offered, labels, strict=False)
+        if choice == OBJECT
+        else labels.vote_button(poll, label, choice=choice)
+        for choice, label in zip(choices, captions, strict=False)
     ]
-    return (ButtonRow((*pressed, *more)),)
+    return (ButtonRow((*buttons, *more)),)
 
 
 def _row(buttons: tuple[Button, ...]) -> tuple[Block, ...]:
@@ -260,23 +277,23 @@ def _row(buttons: tuple[Button, ...]) -> tuple[Block, ...]:
 
 
 def _menu(poll: PollBase, label: LazyText, offered: Sequence[str]) -> Select:
-    options = ((words.format_button_label(poll.options, pick), pick) for pick in offered)
+    options = ((labels.format_button_label(poll.options, choice), choice) for choice in offered)
     return make_select(label, "poll vote", poll.group_id, "choice", options, poll=poll.key, read=poll.digest)
 
 
 def _listed(poll: Poll) -> tuple[Block, ...]:
-    """The answers, where they are no buttons."""
+    """List the options, unless each has its own button."""
     method = VotingMethod(poll.method)
     if poll.parts or not method.has_options or (method is VotingMethod.CHOICE and _fit_on_buttons(poll)):
         return ()
-    together = combine_translations(", ".join, poll.options)
-    is_short = all(len(each) <= ONE_LINE for each in in_all_languages(together))
+    joined = combine_translations(", ".join, poll.options)
+    is_short = all(len(translation) <= ONE_LINE for translation in in_all_languages(joined))
     if is_short and method is not VotingMethod.AVAILABILITY and not _reads_like_several(poll):
-        return (Paragraph(verbatim(together)),)
-    listed = [words.option(option) for option in poll.options[:MOST_LISTED]]
-    if (more := len(poll.options) - MOST_LISTED) > 0:
-        listed.append(and_more(more))
-    return (Paragraph(join_lines(*listed)),)
+        return (Paragraph(verbatim(joined)),)
+    lines = [labels.option(option) for option in poll.options[:MOST_LISTED]]
+    if (remaining := len(poll.options) - MOST_LISTED) > 0:
+        lines.append(and_more(remaining))
+    return (Paragraph(join_lines(*lines)),)
 
 
 def _reads_like_several(poll: Poll) -> bool:
@@ -284,7 +301,7 @@ def _reads_like_several(poll: Poll) -> bool:
 
 
 def _fit_on_buttons(poll: PollBase) -> bool:
-    """Few and short answers do, unless one is called like the button beside them."""
+    """Return whether the options are few and short, and none is labelled like the Details button."""
     return len(poll.options) <= MOST_BUTTONS and not any(
         len(label) > LONGEST_BUTTON or matches_text(label, _DETAILS.source)
         for option in poll.options
@@ -293,21 +310,21 @@ def _fit_on_buttons(poll: PollBase) -> bool:
 
 
 def _grey_line(details: PollDetails, *first: LazyText) -> Footnote:
-    """`first`, then what is unusual, and who asked."""
+    """Render the `leading` sentences, any unusual settings, and the proposer's name."""
     poll = details.poll
     sentences = [*first, *_weight(details)]
-    if poll.visibility != Visibility.AFTER:  # That is usual, and the answer to a vote says it.
+    if poll.visibility != Visibility.AFTER:  # The default needs no notice: the vote confirmation mentions it.
         sentences.append(SEEN[Visibility(poll.visibility)])
-    sentences.append(Text("Agreed in the meeting.") if poll.agreed_in else words.asked_by(details.opener))
+    sentences.append(Text("Agreed in the meeting.") if poll.agreed_in else labels.asked_by(details.opener))
     if details.is_translated:
         sentences.append(Text("Translated from: “{question}”", question=str(poll.question)))
     return Footnote(
-        words.join_sentences(*sentences), poll.short, Tone.CARE if details.raised.standing else Tone.OPEN
+        labels.join_sentences(*sentences), poll.short, Tone.CARE if details.raised.standing else Tone.OPEN
     )
 
 
 def _weight(details: PollDetails) -> tuple[LazyText, ...]:
-    """Only the exception: what passes binds the group, unless its rules say otherwise."""
+    """Say what effect the result has, if that differs from the group's default."""
     poll = details.poll
     if poll.purpose == "request":
         return (Text("The result goes back by itself, as your answer."),)
@@ -322,65 +339,67 @@ def _weight(details: PollDetails) -> tuple[LazyText, ...]:
     return (Text("Binding."),) if poll.binding else (Text("Advisory."),)
 
 
-# Over
+# Ended polls
 
 
 def _groups_disagree(details: PollDetails) -> bool:
-    """Whether enough agreed in one stakeholder group, and not in another. Bars that are all alike say nothing."""
-    counted = details.result
-    if counted is None or details.poll.state != Stage.CLOSED:
+    """Return whether one stakeholder group met the threshold and another missed it.
+
+    Otherwise a breakdown would add nothing to the card.
+    """
+    poll_result = details.result
+    if poll_result is None or details.poll.state != PollStatus.CLOSED:
         return False
-    shown = (line for line in (*counted.lines, counted.merged) if line and not line.withheld)
-    return {True, False} <= {line.enough for line in shown}
+    rows = (row for row in (*poll_result.lines, poll_result.merged) if row and not row.withheld)
+    return {True, False} <= {row.enough for row in rows}
 
 
 def by_stakeholder(details: PollDetails) -> tuple[Block, ...]:
-    """How each stakeholder group voted. In a secret poll, the small groups share one line. Empty where nobody spoke for
-    one, or the votes cannot be counted so."""
-    counted, options = details.result, details.poll.options
-    if counted is None or counted.method is VotingMethod.ROUGH or details.poll.parts:
+    """Render a bar chart of how each stakeholder group voted.
+
+    In a secret ballot, small groups share one bar. The result is empty if no voter represents a stakeholder
+    group, or if the method's ballots cannot be added up by group.
+    """
+    poll_result, options = details.result, details.poll.options
+    if poll_result is None or poll_result.method is VotingMethod.ROUGH or details.poll.parts:
         return ()
-    if counted.method.traits.form in (BallotType.MARKS, BallotType.RANKING):
+    if poll_result.method.traits.form in (BallotType.MARKS, BallotType.RANKING):
         return ()
-    voted = [line for line in counted.lines if line.voted]
-    if not any(line.stakeholder for line in voted):
+    voted_rows = [row for row in poll_result.lines if row.voted]
+    if not any(row.stakeholder for row in voted_rows):
         return ()
-    named: list[tuple[LazyText, ResultRow]] = [
-        (words.stakeholder(capitalize_first(line.stakeholder or "")), line)
-        for line in voted
-        if not line.withheld
+    labeled_rows: list[tuple[LazyText, ResultRow]] = [
+        (labels.stakeholder(capitalize_first(row.stakeholder or "")), row)
+        for row in voted_rows
+        if not row.withheld
     ]
-    if counted.merged and named:
-        first, *others = (line.stakeholder or "" for line in voted if line.withheld)
-        small = join_and(*map(words.stakeholder, (capitalize_first(first), *others)))
-        named.append((Text("{groups}", groups=small), counted.merged))
-    if not named:
+    if poll_result.merged and labeled_rows:
+        first, *others = (row.stakeholder or "" for row in voted_rows if row.withheld)
+        small_groups = join_and(*map(labels.stakeholder, (capitalize_first(first), *others)))
+        labeled_rows.append((Text("{groups}", groups=small_groups), poll_result.merged))
+    if not labeled_rows:
         return ()
-    picks = words.by_side((pick for pick, _ in named[0][1].counts), counted.method)
-    parts = tuple(words.counted_words(options, pick) for pick in picks)
+    choices = labels.by_side((choice for choice, _ in labeled_rows[0][1].counts), poll_result.method)
+    legend = tuple(labels.counted_words(options, choice) for choice in choices)
     return (
         Breakdown(
-            parts,
-            tuple((name, tuple(map(line.count, picks))) for name, line in named),
-            tuple(line.seats for _, line in named),
-            words.neutral(picks),
+            legend,
+            tuple((name, tuple(map(row.count, choices))) for name, row in labeled_rows),
+            tuple(row.seats for _, row in labeled_rows),
+            labels.neutral(choices),
         ),
     )
 
 
 def _closed(details: PollDetails) -> Footnote:
-    """How many voted, unless the reason says it."""
-    poll, counted = details.poll, details.result
-    if poll.state == Stage.WITHDRAWN or counted is None or result.tells_turnout(counted):
+    """Render the turnout, or the date if there is no count or the outcome already gives the turnout."""
+    poll, poll_result = details.poll, details.result
+    if poll.state == PollStatus.WITHDRAWN or poll_result is None or result.tells_turnout(poll_result):
         return Footnote(Text("{day}.", day=ShortDay(poll.ended_at or poll.closes_at)), poll.short)
     return Footnote(Text("{voted} of {seats} voted.", voted=details.turnout, seats=details.seats), poll.short)
 
 
-def _target(poll: Poll) -> tuple[tuple[str, str], ...]:
-    return ("group", str(poll.group_id)), ("poll", poll.key)
-
-
-# To the one who asked
+# Replies to the proposer
 
 
 def posted(
@@ -390,22 +409,29 @@ def posted(
     reason: str = "",
     again: LazyText | None = None,
 ) -> tuple[Block, ...]:
-    """The confirmation, which repeats what was saved. If it closed `enough_from` then on, fewer votes would decide;
-    `reason` is what the record says if the reader takes that date. `again`: how often it comes."""
+    """Render the confirmation that tells the proposer what was saved.
+
+    Args:
+        poll: The new poll.
+        eligible_count: The number of people who can vote.
+        reduced_quorum_at: The earliest deadline with a lower quorum, if the poll closes before it. A button
+            offers to extend the poll to that time.
+        extension_reason: The reason for the audit log if the proposer accepts that extension.
+        recurrence: How often the poll recurs, if it does.
+    """
     edit = make_poll_button(poll, Text("Edit"), "poll amend", window="yes")
-    if poll.state == Stage.SCHEDULED:
-        when: LazyText = Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
+    if poll.state == PollStatus.SCHEDULED:
+        schedule: LazyText = Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
     else:
-        when = Plural(
+        schedule = Plural(
             "{n} person can vote until {closes}.",
             "{n} people can vote until {closes}.",
             n=seats,
             closes=ShortDateTime(poll.closes_at),
         )
-    sentences, buttons = (
-        [when],
-        [*make_inverse_buttons("poll withdraw", *_target(poll)), *(() if poll.purpose else (edit,))],
-    )
+    sentences = [schedule]
+    undo = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    buttons = [*undo] if poll.purpose else [*undo, edit]
     if again is not None:
         sentences.append(Text("It comes again {rhythm}.", rhythm=again))
     if poll.is_check_in:
@@ -413,26 +439,26 @@ def posted(
             Text("It decides nothing. For a proposal, add {binding}.", binding=Code("binding:yes"))
         )
     if poll.options:
-        answers = [words.option(option) for option in poll.options]
+        options = [labels.option(option) for option in poll.options]
         if _reads_like_several(poll):
-            answers = [Text("“{answer}”", answer=answer) for answer in answers]
-        sentences.insert(0, Text("Answers: {answers}.", answers=join_and(*answers)))
+            options = [Text("“{answer}”", answer=option_text) for option_text in options]
+        sentences.insert(0, Text("Answers: {answers}.", answers=join_and(*options)))
     sentences += times_before_close(poll, poll.closes_at)
     if enough_from is not None:
         rules, day = load_rules(poll.rules), ShortDay(enough_from)
-        short = Text("{n} must vote, because it is short.", n=rules.turnout)
-        few = Text("From {day} on, {n} are enough.", n=rules.few, day=day)
+        full_quorum = Text("{n} must vote, because it is short.", n=rules.turnout)
+        reduced_quorum = Text("From {day} on, {n} are enough.", n=rules.few, day=day)
         if rules.few == 1:
-            few = Text("From {day} on, one besides you is enough.", day=day)
-        sentences += words.join_sentences(sentences.pop(), short), few
+            reduced_quorum = Text("From {day} on, one besides you is enough.", day=day)
+        sentences += labels.join_sentences(sentences.pop(), full_quorum), reduced_quorum
         until = f"{enough_from:%Y-%m-%dT%H:%MZ}"
         buttons.append(make_poll_button(poll, Text("More days"), "poll extend", until=until, reason=reason))
-    posted = StatusLine(Text("Posted:"), verbatim(poll.question))
-    return posted, Paragraph(join_lines(*sentences)), ButtonRow(tuple(buttons))
+    status_line = StatusLine(Text("Posted:"), verbatim(poll.question))
+    return status_line, Paragraph(join_lines(*sentences)), ButtonRow(tuple(buttons))
 
 
 def times_before_close(poll: Poll, closes_at: datetime) -> tuple[LazyText, ...]:
-    """A warning where a search for a meeting time closes after the first of its times."""
+    """Return a warning if an availability poll would close after its first proposed time."""
     if poll.method != VotingMethod.AVAILABILITY or poll.options[0] >= f"{closes_at:{STAMP}}":
         return ()
     return (Text("Some of these times come before the poll closes."),)

@@ -1,4 +1,4 @@
-"""What polls answer to the person who votes, or who looks after a poll."""
+"""Replies to voters and to those who manage a poll."""
 
 from __future__ import annotations
 
@@ -29,15 +29,15 @@ from storage.polls.polls import Poll, PollBase, SharedPoll
 from storage.polls.states import Visibility
 
 _WINDOW = 5
-"""Places that are ranked in one window."""
+"""The number of ranks that one ballot form asks for."""
 _MOST_ROLES = 4
-"""Buttons to speak for another role."""
+"""The most buttons that offer to represent another stakeholder group."""
 
 
-# To the one who votes
+# Replies to voters
 
 
-@lru_cache(maxsize=256)  # It is made once for all who vote alike.
+@lru_cache(maxsize=256)  # Everyone who casts the same vote gets the same reply.
 def voted(
     poll: SharedPoll,
     choice: str,
@@ -47,13 +47,23 @@ def voted(
     objection: LazyText | None = None,
     speaks: str = "",
 ) -> Reply:
-    """Repeats the vote. `before`: what they had voted; `twice`: an answer that stood twice in their ranking;
-    `objection`: what becomes of the objection of this vote; `speaks`: the stakeholder group for which a role lets them
-    vote."""
-    back = take_back(poll)
+    """Build the reply that confirms a vote by repeating it.
+
+    Args:
+        poll: The poll, without anything that is specific to the voter.
+        choice: The stored choice.
+        previous_choice: The choice that it replaces, or "".
+        reason: The reason given with the vote, or "".
+        duplicate: An option that the voter ranked twice, or "".
+        objection: A notice about the objection that the vote raised or withdrew.
+        stakeholder: The stakeholder group that the voter represents through a platform role, or "".
+    """
+    withdraw_button = take_back(poll)
     if choice == OBJECT and objection is not None:
-        withdraw = ButtonRow((replace(back, label=Text("Withdraw")),))
-        return Reply((Paragraph(objection), withdraw), brief=brief(poll, choice), otherwise=back)
+        withdraw_row = ButtonRow((replace(withdraw_button, label=Text("Withdraw")),))
+        return Reply(
+            (Paragraph(objection), withdraw_row), brief=brief(poll, choice), otherwise=withdraw_button
+        )
     lines = [
         labels.join_sentences(_vote(poll, choice, before, speaks), *labels.names_follow(poll, bool(before)))
     ]
@@ -64,11 +74,14 @@ def voted(
     if objection is not None:
         lines.append(objection)
     blocks = (*map(Paragraph, lines), *_changing(poll, choice, reason=reason))
-    return Reply(blocks, brief=brief(poll, choice), otherwise=back)
+    return Reply(blocks, brief=brief(poll, choice), otherwise=withdraw_button)
 
 
 def entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[Block, ...]:
-    """To a facilitator who entered a vote for somebody. `has_address`: I can write to them."""
+    """Render the reply to a facilitator who entered a vote for another member.
+
+    `has_address` says whether that member can be notified.
+    """
     saved_vote = Text("Vote of {name}: {choice}.", name=name, choice=Bold(vote_in_words(poll, choice)))
     if not has_address:
         return Paragraph(saved_vote), Paragraph(
@@ -81,11 +94,15 @@ def entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[B
 
 
 def saved(reason: str) -> tuple[Block, ...]:
+    """Render a paragraph that repeats a saved reason, or nothing if it is empty."""
     return (Paragraph(phrases.saved(reason)),) if reason else ()
 
 
 def voted_secretly(poll: Poll, choice: str) -> tuple[Block, ...]:
-    """Without a `choice` it is not told: such an answer can be kept."""
+    """Render the confirmation of a secret vote.
+
+    With an empty `choice` the reply does not reveal the vote, so it can be stored.
+    """
     if not choice:
         return (Paragraph(Text("Your secret vote is counted.")),)
     text = Text("Your secret vote is counted: {choice}.", choice=Bold(vote_in_words(poll, choice)))
@@ -93,7 +110,7 @@ def voted_secretly(poll: Poll, choice: str) -> tuple[Block, ...]:
 
 
 def brief(poll: PollBase, choice: str) -> LazyText:
-    """What is left of the poll in the daily message."""
+    """Format the line that replaces a poll in the daily message once the member has voted."""
     if poll.visibility == Visibility.SECRET:
         return Text("Your secret vote is counted: {question}", question=poll.question)
     return Text(
@@ -110,61 +127,61 @@ _GIVEN = {
 
 
 def _vote(poll: PollBase, choice: str, before: str, speaks: str = "") -> LazyText:
-    answer, until = Bold(vote_in_words(poll, choice)), ShortDateTime(poll.closes_at)
+    vote, until = Bold(vote_in_words(poll, choice)), ShortDateTime(poll.closes_at)
     if choice == before:
-        return Text("Your vote is already {choice}.", choice=answer)
+        return Text("Your vote is already {choice}.", choice=vote)
     if poll.method in _GIVEN and choice != ABSTAIN:
-        given = _GIVEN[VotingMethod(poll.method)]
+        label = _GIVEN[VotingMethod(poll.method)]
         return Text(
-            "{given} {choice}\nYou can change it until {closes}.", given=given, choice=answer, closes=until
+            "{given} {choice}\nYou can change it until {closes}.", given=label, choice=vote, closes=until
         )
     if before:
-        return Text("Changed: you now vote {choice}.", choice=answer)
+        return Text("Changed: you now vote {choice}.", choice=vote)
     if speaks:
         return Text(
             "You voted {choice}. You represent: {stakeholder}. You can change it until {closes}.",
-            choice=answer,
+            choice=vote,
             stakeholder=speaks,
             closes=until,
         )
-    return Text("You voted {choice}. You can change it until {closes}.", choice=answer, closes=until)
+    return Text("You voted {choice}. You can change it until {closes}.", choice=vote, closes=until)
 
 
 def vote_in_words(poll: PollBase, choice: str) -> LazyText:
-    """ "yes", "1. Nairobi 2. Geneva", "Rural access 5 and Prices 3"."""
+    """Format a stored choice for its voter: "yes", "1. Nairobi 2. Geneva", "Access 5 and Prices 3"."""
     if choice == NONE and poll.method == VotingMethod.AVAILABILITY:
         return Text("none suits you")
     if poll.method != VotingMethod.RANKED or choice == ABSTAIN or ">" not in choice:
         return labels.format_choice(poll.options, choice)
-    return verbatim(combine_translations(lambda labels: _places(labels, choice), poll.options))
+    return verbatim(combine_translations(lambda options: _places(options, choice), poll.options))
 
 
 def _places(options: Sequence[str], choice: str) -> str:
-    places = (" = ".join(options[at] for at in tier) for tier in tiers_of(choice))
-    return " ".join(f"{number}. {place}" for number, place in enumerate(places, 1))
+    tiers = (" = ".join(options[index] for index in tier) for tier in tiers_of(choice))
+    return " ".join(f"{number}. {names}" for number, names in enumerate(tiers, 1))
 
 
 def _stood_twice(poll: PollBase, choice: str, twice: str) -> LazyText:
-    answer, place = labels.format_choice(poll.options, twice), choice.split(">").index(twice)
-    return Text("{answer} stood twice. It is number {n}.", answer=answer, n=place + 1)
+    option, index = labels.format_choice(poll.options, twice), choice.split(">").index(twice)
+    return Text("{answer} stood twice. It is number {n}.", answer=option, n=index + 1)
 
 
 def _changing(poll: PollBase, choice: str, *, reason: str) -> tuple[Block, ...]:
-    """What one can do with a vote that is given: change it, where that takes a window, and say why."""
+    """Render buttons to change a vote that needs a form, to rank more options, and to add a reason."""
     buttons: list[Button] = []
     if poll.method in ASKS:
         buttons.append(labels.vote_button(poll, Text("Change")))
     if poll.method == VotingMethod.RANKED and choice != ABSTAIN:
-        ranked = choice.count(">") + 1
-        if _WINDOW <= ranked < len(poll.options):
-            buttons.append(labels.vote_button(poll, Text("Rank more"), place=str(ranked + 1)))
+        ranked_count = choice.count(">") + 1
+        if _WINDOW <= ranked_count < len(poll.options):
+            buttons.append(labels.vote_button(poll, Text("Rank more"), place=str(ranked_count + 1)))
     if not reason and poll.visibility != Visibility.SECRET:
         buttons.append(add_reason(poll))
     return (ButtonRow(tuple(buttons)),) if buttons else ()
 
 
 def speak_for(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
-    """For somebody who has several roles of the group."""
+    """Render buttons with which a member who has several mapped roles chooses a stakeholder group."""
     return ButtonRow(
         tuple(
             blocks.make_button(
@@ -179,15 +196,17 @@ def speak_for(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
 
 
 def add_reason(poll: PollBase) -> Button:
-    """Leaves the vote as it is."""
+    """Build a button that adds a reason to a vote without changing the choice."""
     return labels.vote_button(poll, Text("Add reason"), choice="=", window="yes")
 
 
 def take_back(poll: PollBase) -> Button:
+    """Build a button that withdraws the caller's vote."""
     return make_poll_button(poll, Text("Take my vote back"), "poll vote", choice="-")
 
 
 def taken_back(poll: Poll, objection: LazyText | None = None) -> tuple[Block, ...]:
+    """Render the confirmation that a vote was withdrawn, with any notice about its objection."""
     text = Text(
         "Your vote is taken back. You can vote again until {closes}.", closes=ShortDateTime(poll.closes_at)
     )
@@ -195,12 +214,15 @@ def taken_back(poll: Poll, objection: LazyText | None = None) -> tuple[Block, ..
 
 
 def with_question(poll: PollBase, answer: Sequence[Block]) -> tuple[Block, ...]:
-    """The answer to a vote, and below it what the vote was for."""
+    """Add the poll's question as a footnote below the reply to a vote."""
     return (*answer, Footnote(verbatim(poll.question)))
 
 
 def asked_anew(poll: Poll, changed: Sequence[LazyText]) -> tuple[Block, ...]:
-    """To somebody who answered an earlier text. `changed`: what was edited since they voted, if they have."""
+    """Render the current question and its vote controls for someone who voted on an earlier text.
+
+    `edit_notices` describe the edits since their last vote, if they have one.
+    """
     return (
         Heading(verbatim(poll.question)),
         Paragraph(phrases.join_lines(_anew(poll), *changed)),
@@ -209,7 +231,7 @@ def asked_anew(poll: Poll, changed: Sequence[LazyText]) -> tuple[Block, ...]:
 
 
 def has_changed(poll: Poll) -> CommandError:
-    """The same, in place of a window."""
+    """Build the error that is shown instead of a ballot form if the question has changed."""
     text = phrases.join_lines(Text("{question}", question=Bold(poll.question)), _anew(poll))
     return CommandError(
         text,
@@ -252,11 +274,11 @@ def quote_invalid_vote(poll: Poll, typed: str, explanation: LazyText) -> LazyTex
     return labels.join_sentences(Text("You wrote: “{text}”", text=typed[:100]), explanation)
 
 
-# To the one who looks after a poll
+# Replies to a poll's managers
 
 
 def ended(details: PollDetails) -> tuple[Block, ...]:
-    """To the person who closed it, or broke its tie."""
+    """Render the outcome for the person who closed the poll or broke its tie."""
     assert details.outcome is not None, "a poll that is over"
     return details.outcome.line, *draws.notes(details)
 
@@ -264,47 +286,58 @@ def ended(details: PollDetails) -> tuple[Block, ...]:
 def withdrawn(
     poll: Poll, reason: str, *, undone: bool, can_reopen: bool = True, objections: int = 0
 ) -> tuple[Block, ...]:
-    """`objections`: so many are open against a part."""
+    """Render the confirmation that a poll or item was cancelled, or that posting it was undone.
+
+    `open_objections` is the number of objections that are open against a cancelled item.
+    """
     if undone:
         return (StatusLine(Text("Undone:"), verbatim(poll.question)),)
     undo = buttons.make_inverse_buttons(
         "poll reopen", *labels.make_poll_button(poll, Text("Undo"), "poll reopen").values
     )
-    cancelled = StatusLine(Text("Cancelled:"), verbatim(poll.question)), *saved(reason)
+    confirmation = StatusLine(Text("Cancelled:"), verbatim(poll.question)), *saved(reason)
     if not can_reopen:
-        return cancelled
+        return confirmation
     if poll.part_of is None:
-        return *cancelled, ButtonRow((*undo, labels.make_repeat_button(poll)))
-    told: list[LazyText] = [Text("The other parts go on.")]
+        return *confirmation, ButtonRow((*undo, labels.make_repeat_button(poll)))
+    sentences: list[LazyText] = [Text("The other parts go on.")]
     if objections:
-        told.append(
+        sentences.append(
             Plural(
                 "{n} objection to it stays on the record, and needs no answer.",
                 "{n} objections to it stay on the record, and need no answer.",
                 n=objections,
             )
         )
-    return *cancelled, Paragraph(labels.join_sentences(*told)), ButtonRow(undo)
+    return *confirmation, Paragraph(labels.join_sentences(*sentences)), ButtonRow(undo)
 
 
 def reopened(poll: Poll) -> tuple[Block, ...]:
+    """Render the confirmation that a cancelled poll is open again."""
     return (StatusLine(Text("Open again:", context="done"), verbatim(poll.question)),)
 
 
 def amended(new: LazyText) -> Block:
+    """Render a status line with the new text of an edited poll."""
     return StatusLine(Text("Changed:"), new)
 
 
 def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> tuple[Block, ...]:
-    """So many people are `asked` again, and the votes or signatures of so many are `counted`: they are `kept`, or their
-    text is back."""
-    told: list[LazyText] = []
+    """Tell the editor how an edit affects existing votes or signatures.
+
+    Args:
+        poll: The edited poll.
+        invalidated_count: The number of people who are asked to vote or sign again.
+        valid_count: The number of people whose vote or signature counts for the new text.
+        were_kept: True if these were kept through the edit, False if it restored their text.
+    """
+    sentences: list[LazyText] = []
     if asked and poll.method == VotingMethod.SIGNATURES:
-        told.append(
+        sentences.append(
             Plural("{n} person who signed is asked again.", "{n} people who signed are asked again.", n=asked)
         )
     elif asked:
-        told.append(
+        sentences.append(
             Plural(
                 "{n} person who voted is asked to vote again.",
                 "{n} people who voted are asked to vote again.",
@@ -312,7 +345,7 @@ def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> t
             )
         )
     if counted and kept:
-        told.append(
+        sentences.append(
             Plural(
                 "{n} person has answered. That stays, and they are told.",
                 "{n} people have answered. That stays, and they are told.",
@@ -320,17 +353,18 @@ def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> t
             )
         )
     elif counted:
-        told.append(
+        sentences.append(
             Plural(
                 "{n} person answered this text before. That counts again.",
                 "{n} people answered this text before. That counts again.",
                 n=counted,
             )
         )
-    return (Paragraph(labels.join_sentences(*told)),) if told else ()
+    return (Paragraph(labels.join_sentences(*sentences)),) if sentences else ()
 
 
 def extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
+    """Render the confirmation of a poll's new deadline."""
     warning = map(Paragraph, times_before_close(poll, until))
     return (
         StatusLine(Text("New date:"), Text("{until}.", until=ShortDateTime(until))),
@@ -341,6 +375,7 @@ def extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
 
 
 def reminded_before(last: datetime, again: datetime) -> LazyText:
+    """Say when the channel was last reminded and when the next reminder is allowed."""
     return Text(
         "The channel was reminded {last}. You can remind it again {again}.",
         last=RelativeTime(last),

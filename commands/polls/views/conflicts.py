@@ -1,4 +1,4 @@
-"""Conflicts of interest: who gave up a vote, who declared an interest, who votes for whom, who looks after a poll."""
+"""Views of conflicts of interest: recusals, statements of interest, alternates and reassignments."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from storage.polls.alternates import Recusal
 from storage.polls.ballots import RollMember
 from storage.polls.states import OffReason
 
-# In Details
+# Poll details
 
 
 def own_place(own: OwnVote) -> LazyText | None:
-    """The reader's place among those who can vote, where it is not simply their own."""
+    """Describe the caller's recusal, alternate or role as an alternate. Return None if there is none."""
     if own.recused and own.instead:
         return Text("You gave up your vote on this. {name} votes for you.", name=own.instead)
     if own.recused:
@@ -27,7 +27,7 @@ def own_place(own: OwnVote) -> LazyText | None:
 
 
 def summary(details: PollDetails) -> Iterable[Block]:
-    """What everybody may know, in one paragraph."""
+    """Render a public paragraph on recusals, departures, declared interests and reassignments."""
     sentences: list[LazyText] = []
     if n := details.recused:
         sentences.append(Plural("{n} person gave up their vote.", "{n} people gave up their vote.", n=n))
@@ -41,11 +41,14 @@ def summary(details: PollDetails) -> Iterable[Block]:
         yield Paragraph(labels.join_sentences(*sentences))
 
 
-# Among those who can vote
+# Voter roll
 
 
 def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> LazyText:
-    """A name, with what there is to know about its place. `stands_for`: for whom they vote."""
+    """Format a name on the voter roll, with notes such as "away" or "declared an interest".
+
+    `alternate_for` is the name of the member for whom they vote, or "".
+    """
     notes: list[LazyText] = []
     if person.off == OffReason.RECUSED:
         notes.append(Text("gave up the vote"))
@@ -62,16 +65,22 @@ def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> La
 
 
 def recusals(recused: Sequence[Recusal]) -> Iterable[Block]:
+    """Render the name and reason of each member who has recused themselves."""
     if recused:
         yield Paragraph(Text("Who gave up their vote, and why:"))
-        yield FieldList(tuple((verbatim(each.name), verbatim(each.reason or "–")) for each in recused))
+        yield FieldList(
+            tuple((verbatim(recusal.name), verbatim(recusal.reason or "–")) for recusal in recused)
+        )
 
 
-# Answers
+# Replies
 
 
 def recused(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
-    """To somebody who gave up their vote. It is not told whether they had voted: answers are kept."""
+    """Render the reply to a member who has recused themselves.
+
+    It does not reveal whether they had voted, because replies are stored.
+    """
     sentences: list[LazyText] = [Text("You gave up your vote on this. What you had voted does not count.")]
     if objection:
         sentences.append(objection)
@@ -81,4 +90,5 @@ def recused(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
 
 
 def handed_over(question: str, name: str) -> tuple[Block, ...]:
+    """Render the confirmation that a poll was reassigned to the named member."""
     return (StatusLine(Text("Handed over to {name}:", name=name), verbatim(question)),)

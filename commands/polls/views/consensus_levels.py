@@ -1,4 +1,4 @@
-"""Outcomes that people declare, in the words of their rules."""
+"""Display names of the consensus levels that a facilitator can determine."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ _OUTCOMES: Mapping[str, Text] = {
 
 
 def outcome_name(outcome: str) -> LazyText:
-    """An outcome in the reader's language; one of the group's own as it stands in its rules."""
+    """Return the localisable name of a consensus level, or a custom level as the charter spells it."""
     return _OUTCOMES.get(outcome) or verbatim(capitalize_first(outcome))
 
 
 def called(outcome: str) -> frozenset[str]:
-    """What an outcome is called in our languages, in small letters."""
-    known = _OUTCOMES.get(outcome)
-    return meanings(known.source) if known else frozenset()
+    """Return a level's lower-case names in all supported languages. The set is empty for a custom level."""
+    name = _OUTCOMES.get(outcome)
+    return meanings(name.source) if name else frozenset()

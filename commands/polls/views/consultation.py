@@ -1,4 +1,4 @@
-"""What a question to everybody looks like: its card, its details, and its page."""
+"""Views of polls that are open to the public: comment periods, sign-on letters and nominations."""
 
 from __future__ import annotations
 
@@ -30,26 +30,38 @@ from commands.polls.views.labels import make_poll_button
 from commands.polls.views.translations import in_each_language
 from storage.objections.comments import Heard
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus as Stage
+from storage.polls.states import PollStatus
 
 
 def card(details: PollDetails, page: str) -> tuple[Block, ...]:
-    """`page`: its address on the web."""
-    poll, heard = details.poll, details.heard
-    read = (
-        (make_poll_button(poll, Text("Read comments"), "objection list"),) if heard and heard.comments else ()
+    """Render the card of a public consultation. `page_url` is its web page, or "" if it has none."""
+    poll, comment_counts = details.poll, details.heard
+    read_buttons = (
+        (make_poll_button(poll, Text("Read comments"), "objection list"),)
+        if comment_counts and comment_counts.comments
+        else ()
     )
-    buttons = ButtonRow((*_ways_to_answer(poll), *read, make_poll_button(poll, Text("Details"), "poll show")))
+    buttons = ButtonRow(
+        (*_ways_to_answer(poll), *read_buttons, make_poll_button(poll, Text("Details"), "poll show"))
+    )
     heading = Heading(verbatim(poll.question))
-    small = *((Text("On the web: {page}.", page=page),) if page else ()), labels.asked_by(details.opener)
-    if poll.state != Stage.OPEN:
-        return heading, *_standing(details), buttons, Footnote(labels.join_sentences(*small), poll.short)
-    grey = Footnote(labels.join_sentences(_until(details), *small), poll.short, Tone.OPEN)
-    return heading, Paragraph(_invites(details)), buttons, grey
+    footer_sentences = (
+        *((Text("On the web: {page}.", page=page),) if page else ()),
+        labels.asked_by(details.opener),
+    )
+    if poll.state != PollStatus.OPEN:
+        return (
+            heading,
+            *_standing(details),
+            buttons,
+            Footnote(labels.join_sentences(*footer_sentences), poll.short),
+        )
+    footer = Footnote(labels.join_sentences(_until(details), *footer_sentences), poll.short, Tone.OPEN)
+    return heading, Paragraph(_invites(details)), buttons, footer
 
 
 def notification(poll: Poll) -> LazyText:
-    """The line for phones."""
+    """Format the push notification that invites comments, signatures or nominations."""
     if poll.method == VotingMethod.NAMES:
         return elections.notification(poll)
     question, closes = end_sentence(poll.question), RelativeTime(poll.closes_at)
@@ -63,7 +75,7 @@ def _is_letter(poll: Poll) -> bool:
 
 
 def _ways_to_answer(poll: Poll) -> tuple[Button, ...]:
-    if poll.state != Stage.OPEN:
+    if poll.state != PollStatus.OPEN:
         return ()
     if poll.method == VotingMethod.NAMES:
         return (elections.stand_button(poll),)
@@ -73,11 +85,11 @@ def _ways_to_answer(poll: Poll) -> tuple[Button, ...]:
 
 
 def _standing(details: PollDetails) -> Iterable[Block]:
-    """How long people can answer, and how many did."""
+    """Render the outcome, the opening time, or the deadline with the responses so far."""
     poll = details.poll
     if details.outcome is not None:
         yield details.outcome.line
-    elif poll.state == Stage.SCHEDULED:
+    elif poll.state == PollStatus.SCHEDULED:
         yield StatusLine(None, _planned(poll), Tone.OPEN)
     else:
         yield StatusLine(None, join_lines(_invites(details), _until(details)), Tone.OPEN)
@@ -87,8 +99,8 @@ def _invites(details: PollDetails) -> LazyText:
     poll = details.poll
     if poll.method == VotingMethod.NAMES:
         return elections.who_stands(details.candidates)
-    can = Text("Everybody can sign.") if _is_letter(poll) else Text("Everybody can comment.")
-    return Text("{everybody} You need not join.", everybody=Bold(can))
+    invitation = Text("Everybody can sign.") if _is_letter(poll) else Text("Everybody can comment.")
+    return Text("{everybody} You need not join.", everybody=Bold(invitation))
 
 
 def _until(details: PollDetails) -> LazyText:
@@ -104,19 +116,19 @@ def _planned(poll: Poll) -> LazyText:
 
 
 def _counted(details: PollDetails) -> tuple[LazyText, ...]:
-    heard = details.heard
+    comment_counts = details.heard
     if details.poll.method == VotingMethod.NAMES:
         return (elections.THEN,)
     if details.signed is not None:
         return (open_letter.how_many(details.signed),)
-    if heard is None or not heard.comments:
+    if comment_counts is None or not comment_counts.comments:
         return ()
     return (
         Plural(
             "{n} comment, {answered} answered.",
             "{n} comments, {answered} answered.",
-            n=heard.comments,
-            answered=heard.answered,
+            n=comment_counts.comments,
+            answered=comment_counts.answered,
         ),
     )
 
@@ -129,19 +141,31 @@ def shown(
     manage: Sequence[Button],
     group: Group | None = None,
 ) -> tuple[Block, ...]:
-    """`signatories`: of a letter; `within`: the comments; `manage`: what those can do who look after it. `group`: on
-    its page everybody can comment on each part."""
+    """Render the details of a public consultation.
+
+    Args:
+        details: The poll and its current state.
+        items: Its items, if it is a multipart poll.
+        signatories: The rendered signatories of a sign-on letter.
+        related: The comments, and anything else that other features add.
+        manage_buttons: The commands that the viewer may use as a manager.
+        group: The group, when rendering a web page. Each item then links to a comment form.
+    """
     poll = details.poll
     blocks: list[Block] = [Heading(verbatim(poll.question)), *_standing(details)]
     if details.outcome and details.outcome.why:
         blocks.append(details.outcome.why)
-    ended = ((Text("Closed"), Text("{at}", at=ShortDateTime(poll.closes_at))),) if details.is_over else ()
-    blocks.append(FieldList(((Text("Asked by"), name_or_erased(details.opener)), *ended, *labelled(poll))))
+    closed_rows = (
+        ((Text("Closed"), Text("{at}", at=ShortDateTime(poll.closes_at))),) if details.is_over else ()
+    )
+    blocks.append(
+        FieldList(((Text("Asked by"), name_or_erased(details.opener)), *closed_rows, *labelled(poll)))
+    )
     if poll.text:
         blocks.append(Quote(verbatim(poll.text)))
     if poll.translations:
         blocks.append(in_each_language(poll, whole=group is not None))
-    blocks += (_part(part, group) for part in parts)
+    blocks += (_part(item, group) for item in parts)
     blocks += _opinions(details.heard) if details.heard else signatories
     blocks += within.blocks
     if within.buttons:
@@ -155,14 +179,14 @@ def _part(part: Poll, group: Group | None) -> Paragraph:
     title = Bold(Text("{number} {title}", number=part.part, title=part.question))
     texts: list[LazyText] = [verbatim(part.text)] if part.text else []
     if group is not None:
-        given = {"poll": part.short.partition(".")[0], "part": part.part, "kind": "comment"}
-        comment = form(Text("Comment"), group.address, "objection raise", **given)
+        arguments = {"poll": part.short.partition(".")[0], "part": part.part, "kind": "comment"}
+        comment = form(Text("Comment"), group.address, "objection raise", **arguments)
         texts.append(Text("{comment}", comment=comment))
     return Paragraph(join_lines(Text("{title}", title=title), *texts))
 
 
 def _opinions(heard: Heard) -> Iterable[Block]:
-    """A hundred people who say the same have one argument."""
+    """Render how many comments take each position, with a note that comments are not votes."""
     if not heard.good + heard.changes + heard.not_good:
         return
     rows = (
@@ -175,12 +199,12 @@ def _opinions(heard: Heard) -> Iterable[Block]:
 
 
 def posted(poll: Poll) -> tuple[Block, ...]:
-    """To the one who asked."""
+    """Render the confirmation for the member who opened a public consultation."""
     until: LazyText = Text("Everybody can comment until {closes}.", closes=ShortDateTime(poll.closes_at))
-    if poll.state == Stage.SCHEDULED:
+    if poll.state == PollStatus.SCHEDULED:
         until = _planned(poll)
     elif _is_letter(poll):
         until = Text("Everybody can sign until {closes}.", closes=ShortDateTime(poll.closes_at))
-    undoing = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
-    buttons = (*undoing, make_poll_button(poll, Text("Edit"), "poll amend", window="yes"))
+    undo = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    buttons = (*undo, make_poll_button(poll, Text("Edit"), "poll amend", window="yes"))
     return StatusLine(Text("Posted:"), verbatim(poll.question)), Paragraph(until), ButtonRow(buttons)

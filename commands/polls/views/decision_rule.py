@@ -1,4 +1,4 @@
-"""How a poll passes, in plain words."""
+"""Plain-language descriptions of a poll's decision rule and quorum."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ _COUNTING = {
 
 
 def what_decides(rules: PollRules) -> list[LazyText]:
-    """What decides, in whole sentences; without who must vote."""
+    """Describe the method, thresholds and affiliation cap in sentences, without the quorum."""
     sentences = _method(rules)
     if rules.group_threshold and not _each_group(rules):
         share = threshold_words(rules.group_threshold)
         sentences.append(Text("Needed in each stakeholder group, too: {share}.", share=share))
-    if rules.least > 1:  # Else “Somebody must agree.” is said already.
+    if rules.least > 1:  # A minimum of one is already implied by “Somebody must agree.”
         sentences.append(
             Plural("At least {n} person must agree.", "At least {n} people must agree.", n=rules.least)
         )
@@ -46,7 +46,7 @@ def what_decides(rules: PollRules) -> list[LazyText]:
 
 
 def abstaining(rules: PollRules) -> tuple[LazyText, ...]:
-    """What abstaining does in a vote."""
+    """Describe how abstentions count in a yes/no vote. The result is empty where that does not apply."""
     if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.no_abstaining:
         return ()
     match rules.threshold.of:
@@ -59,24 +59,29 @@ def abstaining(rules: PollRules) -> tuple[LazyText, ...]:
 
 
 def participation(rules: PollRules, roll: Sequence[RollSize], deciding: int = 0) -> list[LazyText]:
-    """Who must vote, in the numbers that this roll makes of the rules. `deciding`: how many votes decide as things
-    stand. That is more where some do not help, such as those of new members."""
+    """Describe the quorum rules as numbers of voters and stakeholder groups for a given roll.
+
+    `effective_quorum` is the number of votes that a decision currently needs. It is higher than the nominal
+    quorum if some votes, such as those of new members, do not count towards it.
+    """
     sentences: list[LazyText] = []
-    least = 0
+    min_groups = 0
     if rules.groups:
-        here = sum(1 for size in roll if size.stakeholder and size.seats) or rules.groups
-        least = min(rules.groups, here)
-        sentences.append(Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=least))
+        groups_on_roll = sum(1 for size in roll if size.stakeholder and size.seats) or rules.groups
+        min_groups = min(rules.groups, groups_on_roll)
+        sentences.append(
+            Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=min_groups)
+        )
     needed = max(votes_needed(rules.quorum, roll_total(roll).available), rules.turnout, deciding)
-    if needed > max(least, 1):  # Without any vote nothing passes anyway.
+    if needed > max(min_groups, 1):  # A quorum of one is not worth stating: nothing passes without a vote.
         sentences.append(Plural("At least {n} person must vote.", "At least {n} people must vote.", n=needed))
     if rules.counting is TallyMethod.DEBIAN:
-        few = quorum_of(roll_total(roll).seats)
+        debian_quorum = quorum_of(roll_total(roll).seats)
         sentences.append(
             Plural(
                 "At least {n} person must prefer it to the last answer.",
                 "At least {n} people must prefer it to the last answer.",
-                n=few,
+                n=debian_quorum,
             )
         )
     if rules.group_quorum:
@@ -86,27 +91,32 @@ def participation(rules: PollRules, roll: Sequence[RollSize], deciding: int = 0)
 
 
 def turnout_words(turnout: QuorumRule, method: str, number: Needed) -> LazyText:
-    """How many must vote for a decision, before there is a poll. `number`: for the group as it is now."""
+    """Describe a charter's quorum rule, independently of any poll.
+
+    `quorum` gives the numbers that result from the group's current size.
+    """
     if turnout.few and number.later == number.at_once:
         return Plural("{n} member must vote.", "{n} members must vote.", n=turnout.few)
-    half = turnout.share == Fraction(1, 2)
+    is_half = turnout.share == Fraction(1, 2)
     share = (
         Text("Half of the members must vote.")
-        if half
+        if is_half
         else Text("{share} of the members must vote.", share=turnout.share)
     )
     if turnout.after is None:
         return share
-    time, enough = format_duration(turnout.after), turnout.few or max(MIN_VOTERS, number.later)
+    time, reduced_count = format_duration(turnout.after), turnout.few or max(MIN_VOTERS, number.later)
     if number.later == 1 and not turnout.few and OBJECT in VotingMethod(method).traits.stops:
-        few: LazyText = Text("After {time}, one besides the person who asked is enough.", time=time)
+        reduced: LazyText = Text("After {time}, one besides the person who asked is enough.", time=time)
     else:
-        few = Plural("After {time}, {n} is enough.", "After {time}, {n} are enough.", n=enough, time=time)
-    return Text("{said} {sentence}", said=share, sentence=few)
+        reduced = Plural(
+            "After {time}, {n} is enough.", "After {time}, {n} are enough.", n=reduced_count, time=time
+        )
+    return Text("{said} {sentence}", said=share, sentence=reduced)
 
 
 def counted_as_one(rules: PollRules, roll: Sequence[RollSize]) -> tuple[LazyText, ...]:
-    """Which stakeholder groups have one say in a secret poll, because they are small."""
+    """Name the small stakeholder groups that share one threshold in a secret ballot, if there are any."""
     if not rules.secret or not rules.group_threshold:
         return ()
     sizes = sorted((size for size in roll if size.stakeholder and size.seats), key=lambda size: size.seats)
@@ -115,12 +125,13 @@ def counted_as_one(rules: PollRules, roll: Sequence[RollSize]) -> tuple[LazyText
 
 
 def counted_together(groups: Iterable[str]) -> LazyText:
+    """Say that the given stakeholder groups are counted together to keep their votes secret."""
     names = join_and(*map(StakeholderName, groups))
     return Text("{groups} are counted together. Else one could guess how somebody voted.", groups=names)
 
 
 def _each_group(rules: PollRules) -> bool:
-    """Whether a majority is asked in total and in each stakeholder group."""
+    """Return whether a majority is required both overall and in each stakeholder group."""
     return rules.method is VotingMethod.VOTE and rules.threshold == rules.group_threshold == MAJORITY
 
 
@@ -136,10 +147,10 @@ def _method(rules: PollRules) -> list[LazyText]:
         case VotingMethod.VOTE:
             return needed
         case VotingMethod.APPROVAL if rules.confirms:
-            each = Text(
+            separately = Text(
                 "Each candidate is decided separately. A ballot that leaves a name out counts against it."
             )
-            return [each, *_method(replace(rules, method=VotingMethod.VOTE, confirms=False))]
+            return [separately, *_method(replace(rules, method=VotingMethod.VOTE, confirms=False))]
         case VotingMethod.CHOICE | VotingMethod.APPROVAL:
             return [Text("The answer with the most votes wins."), *needed]
         case VotingMethod.SCORE:
@@ -153,15 +164,17 @@ def _method(rules: PollRules) -> list[LazyText]:
         case VotingMethod.HUM:
             return [Text("A hum decides nothing. A facilitator declares the outcome.")]
         case VotingMethod.HOUSES:
-            ways = _ways(rules.houses)
-            return [Text("Each stakeholder group is a house. Needed to pass: {ways}.", ways=ways)]
+            thresholds = _ways(rules.houses)
+            return [Text("Each stakeholder group is a house. Needed to pass: {ways}.", ways=thresholds)]
         case VotingMethod.AVAILABILITY:
             return [Text("I suggest the time that suits most people, and fewest at night.")]
         case VotingMethod.RANKED:
             return _ranked(rules)
         case _ if rules.declared:
-            weighs = Text("A facilitator looks at how objections were answered, and declares the outcome.")
-            return [weighs, *_silence(rules), *needed]
+            determination = Text(
+                "A facilitator looks at how objections were answered, and declares the outcome."
+            )
+            return [determination, *_silence(rules), *needed]
         case _ if OBJECT in rules.method.traits.stops:
             return [Text("One open objection blocks it."), *_silence(rules), *needed]
         case _:
@@ -177,12 +190,12 @@ def _silence(rules: PollRules) -> tuple[LazyText, ...]:
 def _ranked(rules: PollRules) -> list[LazyText]:
     match rules.counting:
         case TallyMethod.DEBIAN:
-            clearly = (
+            majority = (
                 Text("It must be preferred to the last answer by {ratio} to 1.", ratio=rules.ratio)
                 if rules.ratio > 1
                 else Text("It must be preferred to the last answer.")
             )
-            return [Text("Counted by the rules of Debian."), clearly]
+            return [Text("Counted by the rules of Debian."), majority]
         case TallyMethod.SCOTTISH_STV:
             return [
                 Plural(
@@ -198,7 +211,7 @@ def _ranked(rules: PollRules) -> list[LazyText]:
 
 
 def _ways(ways: Sequence[HouseWay]) -> LazyText:
-    """The ways to carry a motion: "more than 1/3 of each house, or more than 2/3 of one house"."""
+    """Format alternative thresholds: "more than 1/3 of each house, or more than 2/3 of one house"."""
     text, *others = map(_way, ways)
     for other in others:
         text = Text("{way}, or {other}", way=text, other=other)
@@ -210,38 +223,42 @@ def _way(way: HouseWay) -> LazyText:
         return Text("{share}, in each house", share=threshold_words(way.one))
     share = way.one.fraction
     if way.each:
-        more = Text("more than {share} of each house", share=share)
-        return more if way.one.strict else Text("{share} of each house", share=share)
-    more = Text("more than {share} of one house", share=share)
-    one = more if way.one.strict else Text("{share} of one house", share=share)
-    return one if way.others is None else Text("{parts}", parts=join_and(one, _of_the_other(way.others)))
+        strict_text = Text("more than {share} of each house", share=share)
+        return strict_text if way.one.strict else Text("{share} of each house", share=share)
+    strict_text = Text("more than {share} of one house", share=share)
+    one_house = strict_text if way.one.strict else Text("{share} of one house", share=share)
+    return (
+        one_house
+        if way.others is None
+        else Text("{parts}", parts=join_and(one_house, _of_the_other(way.others)))
+    )
 
 
 def _of_the_other(threshold: Threshold) -> LazyText:
     share = threshold.fraction
-    more = Text("more than {share} of the other house", share=share)
-    return more if threshold.strict else Text("{share} of the other house", share=share)
+    strict_text = Text("more than {share} of the other house", share=share)
+    return strict_text if threshold.strict else Text("{share} of the other house", share=share)
 
 
 def threshold_words(threshold: Threshold) -> LazyText:
-    """How much is enough: "a majority", "at least 2/3 of all votes"."""
-    share, strict, everything = threshold.fraction, threshold.strict, threshold.fraction == 1
+    """Format a threshold as a phrase, such as "a majority" or "2/3 of all votes"."""
+    share, strict, is_unanimous = threshold.fraction, threshold.strict, threshold.fraction == 1
     match threshold.of:
         case ThresholdBase.VOTING if threshold == MAJORITY:
             return Text("a majority")
-        case ThresholdBase.VOTING if everything:
+        case ThresholdBase.VOTING if is_unanimous:
             return Text("nobody against")
         case ThresholdBase.VOTING if strict:
             return Text("more than {share} of the votes for or against", share=share)
         case ThresholdBase.VOTING:
             return Text("{share} of the votes for or against", share=share)
-        case ThresholdBase.CAST if everything:
+        case ThresholdBase.CAST if is_unanimous:
             return Text("all votes")
         case ThresholdBase.CAST if strict:
             return Text("more than {share} of all votes", share=share)
         case ThresholdBase.CAST:
             return Text("{share} of all votes", share=share)
-        case ThresholdBase.ROLL if everything:
+        case ThresholdBase.ROLL if is_unanimous:
             return Text("everybody who can vote")
         case ThresholdBase.ROLL if strict:
             return Text("more than {share} of everybody who can vote", share=share)

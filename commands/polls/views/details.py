@@ -1,4 +1,4 @@
-"""Details of a poll, for one reader: their vote, the matter, the rule, the turnout, and what they can do."""
+"""A poll's details for one viewer: their vote, the background, the rule, the turnout and buttons."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from storage.polls.states import PollStatus, Visibility
 from storage.polls.text_versions import Asked
 
 MOST_GROUPS = 7
-"""Stakeholder groups with a line of their own; the rest are counted together."""
+"""The most lines of turnout by stakeholder group. Any further groups share the last line."""
 CHECK_IN = Text("This is a check-in. It decides nothing.")
 
 
@@ -47,9 +47,20 @@ def shown(
     parts: Sequence[Block] = (),
     reminders: Sequence[Block] = (),
 ) -> tuple[Block, ...]:
-    """`within`: what other features add; `offered`: what every reader like this one can do; `manage`: what those can
-    who look after it; `card`: where people discuss it; `again`: the next poll of its series; `parts`: those of a whole,
-    or the buttons of one part; `reminders`: what became of them, for coordinators."""
+    """Render the details of a poll for one viewer.
+
+    Args:
+        details: The poll and its current state.
+        caller_vote: The viewer's own vote.
+        related: The blocks and buttons that other features add.
+        reasons: The votes whose reasons are quoted once the poll has ended.
+        viewer_buttons: The commands that this viewer may use.
+        manage_buttons: The commands that the viewer may use as a manager.
+        card: The message under which the poll is discussed.
+        next_round: The next poll of a recurring series.
+        item_blocks: The items of a multipart poll, or the buttons of one item.
+        reminders: The delivery status of reminders, for coordinators.
+    """
     blocks: list[Block] = [Heading(verbatim(details.poll.question))]
     if details.outcome is not None:
         blocks += *details.outcome.blocks, *parts, *_over(details, own, within, reasons)
@@ -64,8 +75,8 @@ def shown(
     buttons = (*offered, *discuss, *within.buttons)
     if buttons:
         blocks.append(ButtonRow(buttons))
-    if managing := (*manage, *within.manage):
-        blocks.append(make_command_menu(Text("Manage this poll"), managing))
+    if menu_buttons := (*manage, *within.manage):
+        blocks.append(make_command_menu(Text("Manage this poll"), menu_buttons))
     return tuple(blocks)
 
 
@@ -73,7 +84,7 @@ def _titled(title: LazyText, *texts: LazyText) -> Paragraph:
     return Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))
 
 
-# While it is open
+# Open polls
 
 
 def _open(details: PollDetails, own: OwnVote, within: RelatedDetails) -> Iterable[Block]:
@@ -82,19 +93,20 @@ def _open(details: PollDetails, own: OwnVote, within: RelatedDetails) -> Iterabl
     yield from background(poll)
     yield from edits.corrections(details.changes)
     yield from within.blocks
-    passes = labels.join_sentences(*how_it_passes(details))
-    yield Paragraph(CHECK_IN) if poll.is_check_in else _titled(Text("How it passes"), passes)
+    rule = labels.join_sentences(*how_it_passes(details))
+    yield Paragraph(CHECK_IN) if poll.is_check_in else _titled(Text("How it passes"), rule)
     if poll.state == PollStatus.SCHEDULED:
         yield Paragraph(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
         return
-    so_far = Text("Votes so far: {voted} of {seats}", voted=details.turnout, seats=details.seats)
-    yield _titled(so_far, *_turnout(details))
-    if details.result is not None:  # Names are shown at once, and so are the numbers.
+    turnout_title = Text("Votes so far: {voted} of {seats}", voted=details.turnout, seats=details.seats)
+    yield _titled(turnout_title, *_turnout(details))
+    if details.result is not None:  # With open visibility, the interim count is shown too.
         yield from _counted(details)
     yield from conflicts.summary(details)
 
 
 def background(poll: Poll) -> Iterable[Block]:
+    """Render a poll's background text, its other descriptive fields and its translations."""
     if poll.text:
         yield Paragraph(verbatim(poll.text))
     if rows := labelled(poll):
@@ -104,21 +116,24 @@ def background(poll: Poll) -> Iterable[Block]:
 
 
 def labelled(poll: Poll) -> tuple[tuple[LazyText, LazyText], ...]:
-    """What was told besides the question and the background, each with the label that it had when it was asked."""
-    labels = {param.attribute: param.kind.label for param in get_signature(commands.Asked).params}
-    values = ((labels[name], value) for name, value in Asked.of(poll).items() if value and name != "text")
+    """List a poll's filled-in descriptive fields, other than the background text, with their form labels."""
+    field_labels = {param.attribute: param.kind.label for param in get_signature(commands.Asked).params}
+    values = (
+        (field_labels[name], value) for name, value in Asked.of(poll).items() if value and name != "text"
+    )
     return tuple((label, verbatim(value)) for label, value in values if label)
 
 
 def your_vote(details: PollDetails, own: OwnVote) -> Iterable[Block]:
+    """Render the caller's voting status and, where it may be shown, their vote."""
     poll = details.poll
-    if place := conflicts.own_place(own):
-        yield Paragraph(place)
+    if voting_status := conflicts.own_place(own):
+        yield Paragraph(voting_status)
     if poll.place is None or poll.state == PollStatus.SCHEDULED:
         return
-    objects = poll.place.number in details.raised.holders
-    if objects and (own.choice in (None, OBJECT) or poll.unconfirmed):
-        return  # The objection stands below, with its buttons.
+    is_objector = poll.place.number in details.raised.holders
+    if is_objector and (own.choice in (None, OBJECT) or poll.unconfirmed):
+        return  # The objection is shown further down, with its own buttons.
     if own.choice is None:
         yield Paragraph(Text("You have not voted yet."))
     elif poll.unconfirmed:
@@ -136,14 +151,14 @@ def your_vote(details: PollDetails, own: OwnVote) -> Iterable[Block]:
         )
         yield Paragraph(text)
     elif own.choice != OBJECT:
-        answer, reason = Bold(vote_in_words(poll, own.choice)), poll.place.reason
-        with_reason = Text("You voted {choice}: “{reason}”", choice=answer, reason=reason)
-        yield Paragraph(with_reason if reason else Text("You voted {choice}.", choice=answer))
+        vote, reason = Bold(vote_in_words(poll, own.choice)), poll.place.reason
+        with_reason = Text("You voted {choice}: “{reason}”", choice=vote, reason=reason)
+        yield Paragraph(with_reason if reason else Text("You voted {choice}.", choice=vote))
 
 
 def _turnout(details: PollDetails) -> list[LazyText]:
     groups = [size for size in details.roll if size.stakeholder and size.seats]
-    shown = groups if len(groups) <= MOST_GROUPS else groups[: MOST_GROUPS - 1]
+    listed_groups = groups if len(groups) <= MOST_GROUPS else groups[: MOST_GROUPS - 1]
     voted = [details.voted.get(size.stakeholder, 0) for size in groups]
     rows: list[LazyText] = [
         Text(
@@ -152,67 +167,67 @@ def _turnout(details: PollDetails) -> list[LazyText]:
             voted=number,
             seats=size.seats,
         )
-        for size, number in zip(shown, voted, strict=False)
+        for size, number in zip(listed_groups, voted, strict=False)
     ]
-    if rest := groups[len(shown) :]:
-        numbers = {"n": len(rest), "voted": sum(voted[len(shown) :]), "seats": roll_total(rest).seats}
+    if rest := groups[len(listed_groups) :]:
+        numbers = {"n": len(rest), "voted": sum(voted[len(listed_groups) :]), "seats": roll_total(rest).seats}
         rows.append(Text("{n} more groups: {voted} of {seats}", **numbers))
     return rows
 
 
 def how_it_passes(details: PollDetails) -> list[LazyText]:
-    """The rule in whole sentences, with the numbers that it comes to here."""
+    """Describe a poll's decision rule, quorum and treatment of abstentions, with the numbers for its roll."""
     rules = details.rules
-    decides, how_many = what_is_asked(details)
-    return [*decides, *counted_as_one(rules, details.roll), *how_many, *abstaining(rules)]
+    rule, quorum = what_is_asked(details)
+    return [*rule, *counted_as_one(rules, details.roll), *quorum, *abstaining(rules)]
 
 
 def what_is_asked(details: PollDetails) -> tuple[list[LazyText], list[LazyText]]:
-    """What decides, and how many must vote: the number that the card has."""
+    """Return the sentences on the decision rule and those on the quorum. The quorum matches the card's."""
     if details.poll.is_check_in:
         return [CHECK_IN], []
     rules, result = details.rules, details.result
-    deciding = result.overall.turnout if details.is_over and result else details.needed
-    decides: list[LazyText] = [Text("The averages count.")] if details.poll.is_graded else what_decides(rules)
+    effective_quorum = result.overall.turnout if details.is_over and result else details.needed
+    rule: list[LazyText] = [Text("The averages count.")] if details.poll.is_graded else what_decides(rules)
     if (
         details.poll.agreed_in
         and not details.is_over
         and (rules.declared or rules.method is VotingMethod.ROUGH)
     ):
-        decides = [*decides, Text("If nobody objects, it may be declared by itself.")]
-    return decides, participation(rules, details.roll, deciding)
+        rule = [*rule, Text("If nobody objects, it may be declared by itself.")]
+    return rule, participation(rules, details.roll, effective_quorum)
 
 
-# When it has closed
+# Ended polls
 
 
 def _over(
     details: PollDetails, own: OwnVote, within: RelatedDetails, reasons: Sequence[NamedVote]
 ) -> Iterable[Block]:
     poll = details.poll
-    if place := conflicts.own_place(own):
-        yield Paragraph(place)
+    if voting_status := conflicts.own_place(own):
+        yield Paragraph(voting_status)
     yield from background(poll)
     yield from edits.corrections(details.changes)
     if details.result is not None:
         yield from _counted(details)
-        # Of a whole, each part says its own.
+        # In a multipart poll, each item shows its own requirements.
         if not (poll.parts or poll.is_check_in) and (
-            needed := [*what_was_needed(details.rules, details.result)]
+            requirements := [*what_was_needed(details.rules, details.result)]
         ):
-            yield _titled(Text("What was needed"), labels.join_sentences(*needed))
-        if poll.visibility == Visibility.SECRET and (turned_out := _turnout(details)):
-            yield _titled(Text("Who voted"), *turned_out)
+            yield _titled(Text("What was needed"), labels.join_sentences(*requirements))
+        if poll.visibility == Visibility.SECRET and (turnout := _turnout(details)):
+            yield _titled(Text("Who voted"), *turnout)
         yield from draws.notes(details)
     if reasons:
         quotes = (
             Text(
                 "{name}, {choice}: {reason}",
-                name=each.name,
-                choice=labels.format_choice(poll.options, each.choice),
-                reason=each.reason,
+                name=vote.name,
+                choice=labels.format_choice(poll.options, vote.choice),
+                reason=vote.reason,
             )
-            for each in reasons
+            for vote in reasons
         )
         yield _titled(Text("Reasons"), *quotes)
     yield from within.blocks
@@ -220,72 +235,74 @@ def _over(
 
 
 def what_was_needed(rules: PollRules, counted: PollResult) -> Iterator[LazyText]:
-    """Each test of the rules with both numbers, whether it was met or not."""
-    line, threshold = counted.overall, rules.threshold
-    if needed := max(line.quorum, line.turnout):
+    """Yield a sentence for each quorum and threshold, with the actual and the required number."""
+    overall, threshold = counted.overall, rules.threshold
+    if needed := max(overall.quorum, overall.turnout):
         yield Plural(
-            "{voted} voted, {n} was needed.", "{voted} voted, {n} were needed.", n=needed, voted=line.voted
+            "{voted} voted, {n} was needed.", "{voted} voted, {n} were needed.", n=needed, voted=overall.voted
         )
-    groups = [each for each in counted.lines if each.stakeholder and (each.available or each.voted)]
+    groups = [row for row in counted.lines if row.stakeholder and (row.available or row.voted)]
     if needed := min(rules.groups, len(groups)):
         yield Plural(
             "{voted} groups voted, {n} was needed.",
             "{voted} groups voted, {n} were needed.",
             n=needed,
-            voted=sum(each.voted > 0 for each in groups),
+            voted=sum(row.voted > 0 for row in groups),
         )
-    if threshold and rules.method is VotingMethod.VOTE and not line.withheld:
-        needed = max(rules.least, threshold.needed(line.base(threshold.of)))
-        yield Text("Yes: {yes}. Needed: {n}.", yes=line.count(YES), n=needed)
-    if asked := [each.enough for each in groups if each.enough is not None]:
+    if threshold and rules.method is VotingMethod.VOTE and not overall.withheld:
+        needed = max(rules.least, threshold.needed(overall.base(threshold.of)))
+        yield Text("Yes: {yes}. Needed: {n}.", yes=overall.count(YES), n=needed)
+    if thresholds_met := [row.enough for row in groups if row.enough is not None]:
         yield Plural(
             "{yes} of {n} group agreed, and it had to.",
             "{yes} of {n} groups agreed, and all had to.",
-            n=len(asked),
-            yes=sum(asked),
+            n=len(thresholds_met),
+            yes=sum(thresholds_met),
         )
 
 
 def _counted(details: PollDetails) -> Iterable[Block]:
-    """How each stakeholder group voted, or what each answer got."""
-    counted, options = details.result, details.poll.options
-    assert counted is not None, "votes that may be shown"
-    if counted.method.traits.form is BallotType.MARKS:
-        yield from _marked(options, counted)
+    """Render the votes by stakeholder group, or the total of each option."""
+    result, options = details.result, details.poll.options
+    assert result is not None, "votes that may be shown"
+    if result.method.traits.form is BallotType.MARKS:
+        yield from _marked(options, result)
         return
     if details.poll.people:
-        yield from elections.render_count(options, details.rules, counted, elections.MAX_PAIRS_IN_CHAT)
-    if shown := by_stakeholder(details):
+        yield from elections.render_count(options, details.rules, result, elections.MAX_PAIRS_IN_CHAT)
+    if breakdown := by_stakeholder(details):
         yield _titled(Text("By stakeholder group"))
-        yield from shown
+        yield from breakdown
 
 
 _LOUD = {1: Text("quiet"), 2: Text("medium"), 3: Text("loud")}
 
 
 def _marked(options: Sequence[str], counted: PollResult) -> Iterable[Block]:
-    """The points of each answer, how loud the hum was, or who can come at each time."""
-    counts = [(pick, n) for pick, n in counted.overall.counts if pick != ABSTAIN]
+    """Render the availability for each time, the volume of each hum, or the points of each option."""
+    counts = [(choice, n) for choice, n in counted.overall.counts if choice != ABSTAIN]
     if counted.slots:
         yield _titled(Text("Who can come"))
         rows = [
-            (labels.format_choice(options, each.option), (each.yes, each.maybe, each.unsocial))
-            for each in counted.slots
+            (labels.format_choice(options, slot.option), (slot.yes, slot.maybe, slot.unsocial))
+            for slot in counted.slots
         ]
         yield Breakdown((Text("can come", context="number"), Text("perhaps"), Text("at night")), tuple(rows))
     elif counted.method is VotingMethod.HUM and counts:
         yield _titled(Text("The hum"))
-        yield FieldList(tuple((labels.format_choice(options, pick), _LOUD[loud]) for pick, loud in counts))
+        yield FieldList(
+            tuple((labels.format_choice(options, choice), _LOUD[volume]) for choice, volume in counts)
+        )
     elif counted.method is VotingMethod.HUM:
         yield Paragraph(Text("A hum is shown from {n} votes on, else it could tell who hummed.", n=FEW))
     elif counted.method is VotingMethod.SCORE and counts:
         yield _titled(Text("Points"))
         yield Breakdown(
-            (Text("points"),), tuple((labels.format_choice(options, pick), (n,)) for pick, n in counts)
+            (Text("points"),), tuple((labels.format_choice(options, choice), (n,)) for choice, n in counts)
         )
 
 
-# Small print and buttons
+# Footer and buttons
 
 
 def _small_print(details: PollDetails) -> Footnote:
@@ -309,11 +326,11 @@ def _small_print(details: PollDetails) -> Footnote:
 
 
 def buttons(details: PollDetails, *, named: bool, keeps_interests: bool, is_member: bool) -> Iterable[Button]:
-    """What a reader can do with a poll. `named`: whether it may be told who voted what."""
-    poll, place = details.poll, details.poll.place
+    """Yield the buttons for what a viewer can do with a poll, apart from voting and managing it."""
+    poll, roll_entry = details.poll, details.poll.place
     is_open, is_closed = poll.state == PollStatus.OPEN, poll.state == PollStatus.CLOSED
-    if is_open and place is not None and (poll.voted or place.choice is not None):
-        if poll.visibility != Visibility.SECRET and poll.voted and not place.reason:
+    if is_open and roll_entry is not None and (poll.voted or roll_entry.choice is not None):
+        if poll.visibility != Visibility.SECRET and poll.voted and not roll_entry.reason:
             yield add_reason(poll)
         yield take_back(poll)
     if is_closed and is_member:
@@ -326,13 +343,15 @@ def buttons(details: PollDetails, *, named: bool, keeps_interests: bool, is_memb
         yield make_poll_button(poll, Text("See votes"), "poll show", part="votes")
     if is_member and is_closed and _has_file(details, named=named):
         yield make_poll_button(poll, Text("Votes as a file"), "poll show", part="file")
-    if (keeps_interests or poll.is_graded) and is_open and place is not None:
+    if (keeps_interests or poll.is_graded) and is_open and roll_entry is not None:
         yield make_poll_button(poll, Text("Declare interest"), "member declare")
 
 
 def _has_file(details: PollDetails, *, named: bool) -> bool:
-    """Whether all votes can be counted again elsewhere."""
+    """Return whether the ballots can be exported for an independent recount."""
     if details.result is None or details.rules.cap or not details.result.overall.voted:
         return False
-    counted = details.rules.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not details.poll.parts
-    return counted and (named or bool(details.result.published))
+    is_exportable = (
+        details.rules.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not details.poll.parts
+    )
+    return is_exportable and (named or bool(details.result.published))

@@ -1,4 +1,4 @@
-"""Ties in which polls ended: what to do about them, and how they were broken."""
+"""Views of ties and of the verifiable draws (RFC 3797) that break them."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from storage.polls.ties import OpenTie, PollTie
 
 
 def to_break(tie: OpenTie, elsewhere: str) -> InboxItem:
-    """A tie that waits for the reader: for sources, or for their numbers."""
+    """Build the inbox item that asks for a draw's sources of randomness, or for their values."""
     if tie.sources:
         text = Text("The draw waits for its numbers: {question}", question=Bold(tie.question))
         label = Text("Enter numbers")
@@ -24,7 +24,7 @@ def to_break(tie: OpenTie, elsewhere: str) -> InboxItem:
 
 
 def notes(details: PollDetails) -> tuple[Block, ...]:
-    """In Details: what to do about the tie, or all that it takes to repeat the draw."""
+    """Render the next step for an unbroken tie, or everything that is needed to repeat its draw."""
     tie = details.tie
     if tie is None:
         return ()
@@ -41,15 +41,15 @@ _THEN = Text(
 
 
 def draw_announced(details: PollDetails) -> tuple[Block, ...]:
-    """The public message about a draw to come, and the answer to the person who announced it."""
+    """Render the announcement of a coming draw, for the channel and for the person who announced it."""
     tie = details.tie
     assert tie is not None, "a tie that is drawn"
-    announced = StatusLine(Text("A draw will break the tie:"), verbatim(details.poll.question))
-    return announced, FieldList(_announced(details, tie)), Paragraph(_THEN)
+    status_line = StatusLine(Text("A draw will break the tie:"), verbatim(details.poll.question))
+    return status_line, FieldList(_announced(details, tie)), Paragraph(_THEN)
 
 
 def minutes(details: PollDetails) -> tuple[LazyText, ...]:
-    """One sentence for the minutes, where a draw was made."""
+    """Describe a completed draw for the minutes. The result is empty if there was none."""
     tie = details.tie
     if tie is None or not tie.taken:
         return ()
@@ -59,15 +59,15 @@ def minutes(details: PollDetails) -> tuple[LazyText, ...]:
             " {order}.",
             sources=join_and(*tie.sources),
             values=join_and(*(Code(value) for value in tie.numbers)),
-            order=join_and(*(labels.format_choice(details.poll.options, pick) for pick in tie.taken)),
+            order=join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.taken)),
         ),
     )
 
 
 def _announced(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
     numbered = (
-        Text("{n} {name}", n=number, name=labels.format_choice(details.poll.options, pick))
-        for number, pick in enumerate(tie.pool, 1)
+        Text("{n} {name}", n=number, name=labels.format_choice(details.poll.options, choice))
+        for number, choice in enumerate(tie.pool, 1)
     )
     rows: list[tuple[LazyText, LazyText]] = [
         (Text("Answers"), Text("{pool}", pool=join_and(*numbered))),
@@ -79,7 +79,7 @@ def _announced(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, Lazy
 
 
 def _made(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
-    drawn = join_and(*(labels.format_choice(details.poll.options, pick) for pick in tie.taken))
+    drawn = join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.taken))
     return (
         (Text("Order drawn"), Text("{order}", order=drawn)),
         *_announced(details, tie),

@@ -1,4 +1,4 @@
-"""What changed in a question since people voted: for them, on its card, and for all who read of it later."""
+"""Notices of edits to a poll's texts: for earlier voters, on the card and in the details."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from storage.polls.polls import Change
 from storage.polls.states import ChangeKind
 
 _MOST: Final = 5
-"""Edits that are told. The record has them all."""
+"""The most edits that are described. The audit log has all of them."""
 _CHANGED: Final[Mapping[str, Text]] = {
     "options": Text("The answers changed."),
     "text": Text("The background changed."),
@@ -30,18 +30,31 @@ def _edits(changes: Iterable[Change]) -> list[tuple[Change, Edit]]:
 def since_vote(
     changes: Sequence[Change], seq: int, languages: Collection[str], *, counts: bool
 ) -> list[LazyText]:
-    """To somebody who reads these languages: the edits from the entry `seq` on. `counts`: their vote does."""
-    since = [(change, edit) for change, edit in _edits(changes) if change.seq >= seq]
-    since = [(change, edit) for change, edit in since if not edit.language or edit.language in languages]
-    corrected = [_correction(edit) for change, edit in since if change.kind == ChangeKind.CORRECTED]
-    others = [edit for change, edit in since if change.kind != ChangeKind.CORRECTED]
+    """Describe the edits that affect a voter who reads the given languages.
+
+    Args:
+        changes: All changes to the poll.
+        seq: The sequence number of the first audit entry to include.
+        languages: The languages whose translations the voter reads.
+        vote_counts: Whether their vote counts for the current text.
+    """
+    recent = [(change, edit) for change, edit in _edits(changes) if change.seq >= seq]
+    recent = [(change, edit) for change, edit in recent if not edit.language or edit.language in languages]
+    correction_notices = [_correction(edit) for change, edit in recent if change.kind == ChangeKind.CORRECTED]
+    rewordings = [edit for change, edit in recent if change.kind != ChangeKind.CORRECTED]
     if counts:
-        return [*((Text("The text that you answered is back."),) if others else ()), *corrected[-_MOST:]]
-    told: dict[tuple[str, str], LazyText] = {}
-    for edit in others:
-        for about, sentence in _what_changed(edit):
-            told.setdefault(about, sentence)  # The first one has the question that they read.
-    return [*[*told.values()][:_MOST], *corrected[-_MOST:]]  # Votes on other parts may stay.
+        return [
+            *((Text("The text that you answered is back."),) if rewordings else ()),
+            *correction_notices[-_MOST:],
+        ]
+    notices: dict[tuple[str, str], LazyText] = {}
+    for edit in rewordings:
+        for key, sentence in _what_changed(edit):
+            notices.setdefault(key, sentence)  # The earliest edit has the question that the voter read.
+    return [
+        *[*notices.values()][:_MOST],
+        *correction_notices[-_MOST:],
+    ]  # Votes on other items may still count.
 
 
 def _what_changed(edit: Edit) -> Iterator[tuple[tuple[str, str], LazyText]]:
@@ -51,38 +64,40 @@ def _what_changed(edit: Edit) -> Iterator[tuple[tuple[str, str], LazyText]]:
     elif edit.part:
         yield (edit.part, ""), Text("Part {part} changed.", part=edit.part)
     else:
-        for name, was in edit.was.items():
-            before = Text("The question was: “{question}”", question=str(was))
-            yield ("", name), _CHANGED.get(name, before)
+        for name, old_value in edit.was.items():
+            old_question = Text("The question was: “{question}”", question=str(old_value))
+            yield ("", name), _CHANGED.get(name, old_question)
 
 
 def _correction(edit: Edit) -> LazyText:
     if not edit.words:
         return Text("Small slips were corrected, such as capitals or punctuation.")
-    words: list[LazyText] = [Text("“{was}” is now “{now}”", was=was, now=now) for was, now in edit.words]
+    words: list[LazyText] = [Text("“{was}” is now “{now}”", was=old, now=new) for old, new in edit.words]
     text = Text("The spelling was corrected: {words}.", words=join_and(*words))
     return join_sentences(Text("Part {part} changed.", part=edit.part), text) if edit.part else text
 
 
 def on_card(changes: Sequence[Change]) -> Iterator[Block]:
-    """The last edit that asks people again, and the last correction."""
+    """Render a card's notices of the last edit that invalidated votes and of the last correction."""
     amended = [change for change in changes if change.kind == ChangeKind.AMENDED]
     if amended:
-        edit, changed = Edit.from_json(amended[-1].edit), RelativeTime(amended[-1].at)
-        again = Text("Vote again if you voted before.")
+        edit, edited_at = Edit.from_json(amended[-1].edit), RelativeTime(amended[-1].at)
+        instruction = Text("Vote again if you voted before.")
         if edit.returns:
-            again = Text("It is an earlier text, and its votes count again.")
+            instruction = Text("It is an earlier text, and its votes count again.")
         if edit.part:
-            yield StatusLine(Text("Part {part} changed {changed}.", part=edit.part, changed=changed), again)
+            yield StatusLine(
+                Text("Part {part} changed {changed}.", part=edit.part, changed=edited_at), instruction
+            )
         else:
-            yield StatusLine(Text("The question changed {changed}.", changed=changed), again)
+            yield StatusLine(Text("The question changed {changed}.", changed=edited_at), instruction)
     if corrected := [change for change in changes if change.kind == ChangeKind.CORRECTED]:
         yield Paragraph(Text("Spelling corrected {day}. Votes were kept.", day=ShortDay(corrected[-1].at)))
 
 
 def corrections(changes: Sequence[Change]) -> Iterator[Block]:
-    """Who kept the votes over which change, for Details and the page, also after the close."""
-    told = [
+    """Render who made which spelling corrections while keeping the votes, also after the poll has ended."""
+    lines = [
         Text(
             "{day}, {name}: {correction}",
             day=ShortDay(change.at),
@@ -92,5 +107,5 @@ def corrections(changes: Sequence[Change]) -> Iterator[Block]:
         for change, edit in _edits(changes)
         if change.kind == ChangeKind.CORRECTED
     ]
-    if told:
-        yield Paragraph(join_lines(*told[-_MOST:], Text("Votes were kept.")))
+    if lines:
+        yield Paragraph(join_lines(*lines[-_MOST:], Text("Votes were kept.")))

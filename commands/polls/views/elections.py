@@ -1,4 +1,4 @@
-"""What the two polls of an election say of it. The rest stands in their details, and comes from that feature."""
+"""Views of an election's nomination period and vote. The elections feature adds the other details."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from commands.polls.rules.methods import ABSTAIN, NO, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.secrecy import FEW, can_show_count
-from commands.polls.tally.elections import BallotSet as RankedElection
+from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.outcomes import PairwiseResult
 from commands.polls.tally.round_views import render_pairs
 from commands.polls.views import labels
@@ -31,19 +31,21 @@ NONE_OF_THEM = Text("None of them")
 
 
 def stand_button(poll: PollBase) -> Button:
+    """Build the button that opens the form to stand as a candidate."""
     return labels.make_poll_button(poll, Text("Stand"), "election stand", window="yes")
 
 
 def who_stands(candidates: Sequence[Candidate]) -> LazyText:
-    names = [name_or_erased(each.name) for each in candidates if each.stands]
+    """Format the number and names of the current candidates."""
+    names = [name_or_erased(candidate.name) for candidate in candidates if candidate.stands]
     if not names:
         return Text("Nobody stands yet.")
-    number = Plural("{n} person stands:", "{n} people stand:", n=len(names))
-    return Text("{label} {names}", label=Bold(number), names=join_and(*names))
+    label = Plural("{n} person stands:", "{n} people stand:", n=len(names))
+    return Text("{label} {names}", label=Bold(label), names=join_and(*names))
 
 
 def notification(poll: PollBase) -> LazyText:
-    """The line for phones, and the subject on a mailing list."""
+    """Format the push notification and email subject of a call for nominations."""
     return Text(
         "{question} Stand by {closes}.",
         question=end_sentence(poll.question),
@@ -52,47 +54,57 @@ def notification(poll: PollBase) -> LazyText:
 
 
 def withdrawn(candidates: Sequence[Candidate]) -> tuple[LazyText, ...]:
-    """Who is on the ballot, and cannot be elected any more."""
-    names = [name_or_erased(each.name) for each in candidates if each.option and not each.stands]
+    """Name the candidates who are on the ballot but can no longer be elected, if there are any."""
+    names = [
+        name_or_erased(candidate.name)
+        for candidate in candidates
+        if candidate.option and not candidate.stands
+    ]
     return (Text("No longer standing: {names}.", names=join_and(*names)),) if names else ()
 
 
 def of_call(candidates: Sequence[Candidate]) -> PollOutcome:
-    """The time for names is over."""
-    if names := [name_or_erased(each.name) for each in candidates if each.option]:
-        stood = Plural("{n} person stood:", "{n} people stood:", n=len(names))
+    """Build the outcome of a closed nomination period, which names the candidates on the ballot."""
+    if names := [name_or_erased(candidate.name) for candidate in candidates if candidate.option]:
+        label = Plural("{n} person stood:", "{n} people stood:", n=len(names))
         return PollOutcome(
-            Text("Closed"), Text("{label} {names}.", label=stood, names=join_and(*names)), Tone.DONE
+            Text("Closed"), Text("{label} {names}.", label=label, names=join_and(*names)), Tone.DONE
         )
     return PollOutcome(Text("Closed"), Text("No vote followed."))
 
 
 def of_vote(by_votes: PollOutcome, election: Election, candidates: Sequence[Candidate]) -> PollOutcome:
-    """Who got a place, also where the question was yes or no."""
+    """Build the outcome that says who was elected, even if the ballot was a yes/no question.
+
+    The vote's own outcome is returned unchanged if it adopted nothing.
+    """
     if not by_votes.adopted:
         return by_votes
-    won = sorted(
-        (each for each in candidates if each.stage == CandidateStatus.ELECTED), key=lambda each: each.rank
+    elected = sorted(
+        (candidate for candidate in candidates if candidate.stage == CandidateStatus.ELECTED),
+        key=lambda candidate: candidate.rank,
     )
-    if not won:
+    if not elected:
         return PollOutcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
-    said: list[LazyText] = [
+    sentences: list[LazyText] = [
         Text("Role: {role}.", role=with_term(format_role(election.gives), election.until))
     ]
-    said += (_explain_limit(election, each) for each in candidates if each.passed_over)
-    if (vacant := election.places - len(won)) > 0:
-        said.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
-    if gone := [name_or_erased(each.name) for each in candidates if each.term_ended]:
-        said.append(
+    sentences += (_explain_limit(election, candidate) for candidate in candidates if candidate.passed_over)
+    if (vacant := election.places - len(elected)) > 0:
+        sentences.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
+    if outgoing := [name_or_erased(candidate.name) for candidate in candidates if candidate.term_ended]:
+        sentences.append(
             Plural(
                 "Thank you, {names}. Your term has ended.",
                 "Thank you, {names}. Your terms have ended.",
-                n=len(gone),
-                names=join_and(*gone),
+                n=len(outgoing),
+                names=join_and(*outgoing),
             )
         )
-    word = Text("Elected: {answers}", answers=join_and(*(name_or_erased(each.name) for each in won)))
-    return replace(by_votes, word=word, text=labels.join_sentences(*said), stands_alone=True)
+    label = Text(
+        "Elected: {answers}", answers=join_and(*(name_or_erased(candidate.name) for candidate in elected))
+    )
+    return replace(by_votes, word=label, text=labels.join_sentences(*sentences), stands_alone=True)
 
 
 def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
@@ -113,36 +125,39 @@ def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
 def render_count(
     options: Sequence[str], rules: PollRules, result: PollResult, max_pairs: int | None = None
 ) -> Iterator[Block]:
-    """Render the count of a vote about an office: yes and no, approvals, or the pairwise table.
+    """Render the count of an election: yes and no, approvals, or the pairwise table.
 
     The table begins with the pairs of the strongest candidates, and has at most `max_pairs` rows.
     """
-    line = result.overall
-    if not line.voted or line.withheld:
+    overall = result.overall
+    if not overall.voted or overall.withheld:
         return
     if not can_show_count(rules, result):
         yield Paragraph(
             Text("The count is not shown, because fewer than {n} secret ballots were cast.", n=FEW)
         )
     elif result.pairwise:
-        duels = list(starmap(PairwiseResult, result.pairwise))
-        wins = Counter(duel.winner for duel in duels if duel.votes > duel.against)
-        duels.sort(key=lambda duel: (-wins[duel.winner], duel.winner, -wins[duel.loser]))
-        yield from render_pairs(RankedElection(tuple(options), {}), duels[:max_pairs])
-        if more := len(duels) - len(duels[:max_pairs]):
+        pairs = list(starmap(PairwiseResult, result.pairwise))
+        wins = Counter(pair.winner for pair in pairs if pair.votes > pair.against)
+        pairs.sort(key=lambda pair: (-wins[pair.winner], pair.winner, -wins[pair.loser]))
+        yield from render_pairs(BallotSet(tuple(options), {}), pairs[:max_pairs])
+        if omitted := len(pairs) - len(pairs[:max_pairs]):
             yield Paragraph(
                 Plural(
                     "{n} more pair is on the web page of this poll.",
                     "{n} more pairs are on the web page of this poll.",
-                    n=more,
+                    n=omitted,
                 )
             )
     else:
         titles = {VotingMethod.APPROVAL: Text("Approvals"), VotingMethod.RANKED: Text("First preferences")}
         yield Heading(titles.get(result.method, Text("Count")))
         rows = (
-            (NONE_OF_THEM if options and pick == NO else labels.format_button_label(options, pick), (votes,))
-            for pick, votes in line.counts
-            if votes or pick != ABSTAIN
+            (
+                NONE_OF_THEM if options and choice == NO else labels.format_button_label(options, choice),
+                (votes,),
+            )
+            for choice, votes in overall.counts
+            if votes or choice != ABSTAIN
         )
         yield Breakdown((Text("votes", context="number"),), tuple(rows))

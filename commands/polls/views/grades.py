@@ -1,4 +1,4 @@
-"""The grades of many parts: one table, and what each stakeholder group and region likes best."""
+"""Views of a scored multipart poll: a table of averages, and the top items by group and region."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from commands.polls.rules.grades import FEW, Grade, best
 from storage.polls.polls import Poll
 
 Grades = Mapping[str, Grade]
-"""By the number of the part."""
+"""Score totals by item number."""
 
 
 def shown(
@@ -22,10 +22,13 @@ def shown(
     *,
     public: bool,
 ) -> tuple[Block, ...]:
-    """The best first. The public reads no average of fewer than five people."""
-    groups = {name: _told(grades, public=public) for name, grades in by_group.items() if name}
-    ranked = sorted(parts, key=lambda part: -overall.get(part.part, Grade()).average)
-    head = (
+    """Render the items by descending average, then the top items of each stakeholder group and region.
+
+    In a `public` report, a group's or region's average is hidden if fewer than five people gave scores.
+    """
+    groups = {name: _told(scores, public=public) for name, scores in by_group.items() if name}
+    ranked = sorted(parts, key=lambda item: -overall.get(item.part, Grade()).average)
+    header = (
         Text("Part"),
         Text("Title"),
         Text("Average"),
@@ -34,25 +37,25 @@ def shown(
     )
     rows = tuple(
         (
-            Text("{part}", part=Code(part.short)),
-            verbatim(part.question),
-            *_cells(overall.get(part.part, Grade())),
-            *(verbatim(str(grades.get(part.part, Grade()))) for grades in groups.values()),
+            Text("{part}", part=Code(item.short)),
+            verbatim(item.question),
+            *_cells(overall.get(item.part, Grade())),
+            *(verbatim(str(scores.get(item.part, Grade()))) for scores in groups.values()),
         )
-        for part in ranked
+        for item in ranked
     )
-    titles = {part.part: part.question for part in parts}
-    regions = {name: _told(grades, public=public) for name, grades in by_region.items() if name}
+    titles = {item.part: item.question for item in parts}
+    regions = {name: _told(scores, public=public) for name, scores in by_region.items() if name}
     return (
         Heading(Text("All parts")),
-        Table(head, rows),
+        Table(header, rows),
         *_favourites(Text("Best by stakeholder group"), groups, titles),
         *_favourites(Text("Best by region"), regions, titles),
     )
 
 
 def _told(grades: Grades, *, public: bool) -> Grades:
-    return {part: grade for part, grade in grades.items() if not public or grade.people >= FEW}
+    return {number: score for number, score in grades.items() if not public or score.people >= FEW}
 
 
 def _cells(grade: Grade) -> tuple[LazyText, LazyText]:
@@ -60,15 +63,18 @@ def _cells(grade: Grade) -> tuple[LazyText, LazyText]:
 
 
 def _favourites(title: LazyText, graded: Mapping[str, Grades], titles: Mapping[str, str]) -> Iterable[Block]:
-    told = {name: best(grades) for name, grades in graded.items()}
-    if not any(told.values()):
+    top_items = {name: best(scores) for name, scores in graded.items()}
+    if not any(top_items.values()):
         return
     yield Heading(title)
-    for name, numbers in told.items():
+    for name, numbers in top_items.items():
         if numbers:
-            named = join_and(*(graded_part(titles[number], graded[name][number]) for number in numbers))
-            yield Paragraph(Text("{group}: {parts}", group=capitalize_first(name), parts=named))
+            scored_items = join_and(
+                *(graded_part(titles[number], graded[name][number]) for number in numbers)
+            )
+            yield Paragraph(Text("{group}: {parts}", group=capitalize_first(name), parts=scored_items))
 
 
 def graded_part(title: str, grade: Grade | str) -> LazyText:
+    """Format an item's title followed by its average score."""
     return Text("{title} {points}", title=title, points=str(grade))

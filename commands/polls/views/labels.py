@@ -1,4 +1,4 @@
-"""The words for choices, rules and people in polls, and the buttons of a poll."""
+"""Labels for choices, methods and people, and the buttons that poll views share."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ _CHOICES = {
     "fist-5": Text("5 fingers, full support"),
 }
 _SPOKEN = frozenset((YES, NO, ABSTAIN, AGREE, ASIDE, OBJECT, LIVE))
-"""Choices whose words can be typed in each language."""
+"""The choices that can be typed in every supported language."""
 _MARKS = {
     "none": Text("none", context="hum"),
     "soft": Text("soft"),
@@ -105,21 +105,21 @@ NOT_ON_ROLL = Text(
 
 
 def join_sentences(*sentences: LazyText) -> LazyText:
-    """Whole sentences, one after the other."""
-    text, *more = sentences
-    for sentence in more:
+    """Join one or more complete sentences into running text."""
+    text, *rest = sentences
+    for sentence in rest:
         text = Text("{said} {sentence}", said=text, sentence=sentence)
     return text
 
 
 def format_choice(options: Sequence[str], stored: str) -> LazyText:
-    """What a stored choice means, in words: one option, a list of them, or one of the fixed answers."""
-    chosen = [_single(options, pick) for pick in picks(stored)]
+    """Format a stored choice: a fixed choice, or one or more options with any ranks or ratings."""
+    chosen = [_single(options, choice) for choice in picks(stored)]
     return chosen[0] if len(chosen) == 1 else Text("{choices}", choices=join_and(*chosen))
 
 
 def format_button_label(options: Sequence[str], stored: str) -> LazyText:
-    """The same on a button, which says what pressing it does."""
+    """Format a stored choice as a button label, such as "Abstain" instead of "abstain"."""
     return _ACTS.get(stored) or format_choice(options, stored)
 
 
@@ -131,49 +131,51 @@ def _single(options: Sequence[str], pick: str) -> LazyText:
         return _CHOICES[pick]
     if ">" in pick or "=#" in pick:
         return verbatim(combine_translations(lambda labels: _order(labels, pick), options))
-    number, marked, mark = pick[1:].partition("=")
-    named = option(options[int(number) - 1])
-    if not marked:
-        return named
-    if mark == YES:  # A time that suits.
-        return named
-    return Text("{option} {mark}", option=named, mark=_MARKS.get(mark) or verbatim(mark))
+    number, separator, rating = pick[1:].partition("=")
+    option_text = option(options[int(number) - 1])
+    if not separator or rating == YES:  # A suitable meeting time needs no rating after it.
+        return option_text
+    return Text("{option} {mark}", option=option_text, mark=_MARKS.get(rating) or verbatim(rating))
 
 
 def mark(level: str) -> LazyText:
-    """ "loud", "maybe"."""
+    """Return the label of a hum or availability rating, such as "loud" or "maybe"."""
     return _MARKS[level]
 
 
 def by_side(picks: Iterable[str], method: VotingMethod) -> list[str]:
-    """Answers in the order of a bar and of its colours: for it, against it, neither."""
-    return sorted(picks, key=lambda pick: (pick in NEUTRAL, pick not in method.traits.favour))
+    """Sort choices in the order of a chart's bars and colours: in favour, against, neutral."""
+    return sorted(picks, key=lambda choice: (choice in NEUTRAL, choice not in method.traits.favour))
 
 
 def neutral(picks: Iterable[str]) -> int:
-    """How many of these answers count neither for nor against."""
-    return sum(pick in NEUTRAL for pick in picks)
+    """Count the choices that are neither in favour nor against."""
+    return sum(choice in NEUTRAL for choice in picks)
 
 
 def names_follow(poll: PollBase, has_voted: bool) -> tuple[LazyText, ...]:
-    """For the answer to a first vote, while it can be taken back. The card says it only where it is otherwise."""
-    is_news = poll.visibility == Visibility.AFTER and not has_voted
-    return (Text("Names are shown after it closes."),) if is_news else ()
+    """Return the notice that names are shown after closing, for a member's first vote in such a poll.
+
+    Cards do not mention this default, so voters are told while they can still withdraw the vote.
+    """
+    is_needed = poll.visibility == Visibility.AFTER and not has_voted
+    return (Text("Names are shown after it closes."),) if is_needed else ()
 
 
 def asked_by(name: str) -> LazyText:
+    """Format the sentence that names a poll's proposer."""
     return Text("From {name}.", context="question", name=name)
 
 
 def counted_words(options: Sequence[str], pick: str) -> LazyText:
-    """What a number counts: "yes", "abstained", "at position 2", "with 3 fingers"."""
+    """Format the label that follows a number of votes: "yes", "abstained", "with 3 fingers"."""
     if pick == ABSTAIN:
         return Text("abstained", context="member")
-    scale, _, place = pick.rpartition("-")
+    scale, _, step = pick.rpartition("-")
     if scale == "step":
-        return Text("at position {n}", n=int(place))
+        return Text("at position {n}", n=int(step))
     if scale == "fist":
-        return Plural("with {n} finger", "with {n} fingers", n=int(place))
+        return Plural("with {n} finger", "with {n} fingers", n=int(step))
     return format_choice(options, pick)
 
 
@@ -182,58 +184,63 @@ def _order(options: Sequence[str], pick: str) -> str:
 
 
 def option(label: str) -> LazyText:
-    """An option by its label. One that is written as an instant is that moment in the reader's zone."""
+    """Format an option's label. A time slot is shown as a date, or as a time in the viewer's time zone."""
     if not re.fullmatch(_STAMP, label):
         return verbatim(label)
     return Text("{at}", at=ShortDay(moment(label), "UTC") if is_day(label) else ShortDateTime(moment(label)))
 
 
 def stakeholder(name: str) -> LazyText:
-    """The name of a stakeholder group; some people sit for none."""
+    """Format the name of a stakeholder group, or "no stakeholder group" if the name is empty."""
     return Text("{name}", name=StakeholderName(name)) if name else Text("no stakeholder group")
 
 
 def answers(options: Sequence[str], stored: Sequence[str]) -> TextList:
-    """What one may type, for these choices."""
-    return join_and(
-        *(
-            Text("{number} ({option})", number=Code(pick[1:]), option=_single(options, pick))
-            if pick.startswith("#")
-            else _CHOICES[pick]
-            if pick in _SPOKEN
-            else _MARKS[pick]
-            if pick in _MARKS
-            else Code(pick.removeprefix("step-").removeprefix("fist-"))
-            for pick in stored
-        )
-    )
+    """List what a voter can type for each of the given stored choices."""
+    return join_and(*(_format_valid_input(options, choice) for choice in stored))
+
+
+def _format_valid_input(options: Sequence[str], pick: str) -> LazyText | Code:
+    if pick.startswith("#"):
+        return Text("{number} ({option})", number=Code(pick[1:]), option=_single(options, pick))
+    if pick in _SPOKEN:
+        return _CHOICES[pick]
+    if pick in _MARKS:
+        return _MARKS[pick]
+    return Code(pick.removeprefix("step-").removeprefix("fist-"))
 
 
 def make_poll_button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button:
-    """A button about this poll."""
+    """Build a button that runs the command at `path` on a poll, with `values` as further arguments."""
     return Button(label, path, (("group", str(poll.group_id)), ("poll", poll.key), *values.items()))
 
 
 def vote_button(poll: PollBase, label: LazyText, **values: str) -> Button:
-    """It votes on the texts as they are now, and on no later ones."""
+    """Build a vote button that is valid only for the poll's current texts."""
     return make_poll_button(poll, label, "poll vote", **values, read=poll.digest)
 
 
 def ask_members(poll: PollBase) -> Button:
-    """Opens the window of the next call, filled with the text on which everybody commented."""
+    """Build a button that opens a consensus call form, prefilled from a public comment period."""
     return blocks.make_button(Text("Ask members"), "call", poll.group_id, like=poll.key)
 
 
 def make_repeat_button(poll: PollBase) -> Button:
-    """Opens the window of a new poll, filled with what this one asked. That one would have no consequence: so a
-    poll that has one leads to its details, where its feature offers the way."""
+    """Build a button that opens the new-poll form, prefilled from this poll.
+
+    A copy of a poll with a `purpose` would have no effect. For such a poll the button shows the details
+    instead, where the owning feature offers its own way to ask again.
+    """
     if poll.purpose:
         return blocks.make_button(Text("Details"), "poll show", poll.group_id, poll=poll.key)
     return blocks.make_button(Text("Ask again"), "poll open", poll.group_id, like=poll.key)
 
 
 def author(objection: Objection) -> LazyText:
-    """Who raised it. People from outside choose their own names, and could take that of somebody well known."""
+    """Format the name of an objection's author, with a badge for a guest or an unconfirmed email.
+
+    Guests choose their own names and could otherwise impersonate someone.
+    """
     name = phrases.name_or_erased(objection.name)
     if objection.unconfirmed:
         return phrases.with_badge(name, Text("by e-mail, not confirmed"))

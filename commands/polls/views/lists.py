@@ -1,4 +1,4 @@
-"""Lists of polls, of who can vote, and of who voted what."""
+"""Lists of polls, voters and votes, and the inbox items for polls."""
 
 from __future__ import annotations
 
@@ -40,30 +40,34 @@ from storage.polls.polls import Poll, SharedPoll
 from storage.polls.states import PollStatus
 
 LINES = 60
-"""Lines of a file that are shown on one page."""
+"""The number of lines of a ballot file on one page."""
 MOST_WAITING = 5
-"""Polls that are shown with their buttons at a time."""
+"""The most pending polls that one reply shows with their vote buttons."""
 
 
-# Who can vote, and who voted what
+# Voters and votes
 
 
 def voters(
     poll: Poll, people: Sequence[tuple[str, LazyText]], recused: Sequence[Recusal], more: int | None
 ) -> tuple[Block, ...]:
-    """`people`: each with their stakeholder group. `more` is the number of the next page, if there is one."""
+    """Render one page of the voter roll by stakeholder group, followed by the recusals.
+
+    `people` are pairs of a stakeholder group and a formatted name. `next_page` is None on the last page.
+    """
     groups: dict[str, list[LazyText]] = {}
     for stakeholder, name in people:
         groups.setdefault(stakeholder, []).append(name)
     rows = [
-        (labels.stakeholder(capitalize_first(name)), Text("{names}", names=join_and(*own)))
-        for name, own in groups.items()
+        (labels.stakeholder(capitalize_first(name)), Text("{names}", names=join_and(*members)))
+        for name, members in groups.items()
     ]
     names = Paragraph(rows[0][1]) if list(groups) == [""] else FieldList(tuple(rows))
     return Heading(Text("Who can vote")), names, *conflicts.recusals(recused), *_next(poll, "voters", more)
 
 
 def votes(poll: Poll, cast: Sequence[NamedVote], more: int | None) -> tuple[Block, ...]:
+    """Render one page of a table of voters with their choices and reasons."""
     if not cast:
         return (Paragraph(Text("Nobody voted.")),)
     rows: list[tuple[LazyText, LazyText]] = []
@@ -79,21 +83,21 @@ def votes(poll: Poll, cast: Sequence[NamedVote], more: int | None) -> tuple[Bloc
 
 
 def file(poll: Poll, made: VoteFile, page: int) -> tuple[Block, ...]:
-    """How it was counted, then the text of the file."""
+    """Render one page of a ballot file. The first page also shows the rounds of the count."""
     lines = made.text.splitlines()
-    shown = lines[(page - 1) * LINES : page * LINES]
-    save = Text(
+    page_lines = lines[(page - 1) * LINES : page * LINES]
+    instructions = Text(
         "Save this as {name}. Then anybody can count it again: {again}",
         name=made.name,
         again=Code(made.again),
     )
     rounds = tuple(round_views.shown(made.election, made.count.rounds)) if page == 1 else ()
-    more = page + 1 if len(lines) > page * LINES else None
+    next_page = page + 1 if len(lines) > page * LINES else None
     return (
         *rounds,
-        Paragraph(save),
-        Quote(verbatim("\n".join(shown)), copied=True),
-        *_next(poll, "file", more),
+        Paragraph(instructions),
+        Quote(verbatim("\n".join(page_lines)), copied=True),
+        *_next(poll, "file", next_page),
     )
 
 
@@ -113,7 +117,7 @@ def _next(poll: Poll, part: str, page: int | None) -> tuple[Block, ...]:
 def listed(
     polls: Sequence[Poll], outcomes: Mapping[int, PollOutcome], group: Group, more: Button | None
 ) -> tuple[Block, ...]:
-    """`outcomes`: of those that are over, by id. `more` shows the next page."""
+    """Render one page of a group's polls. `outcomes` has those of the ended polls, by poll id."""
     if not polls:
         return (Paragraph(Text("There are no such polls in {group}.", group=group.name)),)
     options = ((verbatim(poll.question), poll.key) for poll in polls)
@@ -126,22 +130,22 @@ def listed(
 
 
 def _line(poll: Poll, outcome: PollOutcome | None) -> LazyText:
-    question, at = Bold(end_sentence(poll.question)), RelativeTime(poll.closes_at)
+    question, closes = Bold(end_sentence(poll.question)), RelativeTime(poll.closes_at)
     if outcome is not None:
         return labels.join_sentences(Text("{question}", question=question), outcome.brief)
     if poll.state == PollStatus.SCHEDULED:
         return Text("{question} Opens {at}.", question=question, at=RelativeTime(poll.opens_at))
     if poll.unconfirmed:
-        return Text("{question} Closes {at}. It changed: please vote again.", question=question, at=at)
+        return Text("{question} Closes {at}. It changed: please vote again.", question=question, at=closes)
     if poll.voted:
-        return Text("{question} Closes {at}. You have voted.", question=question, at=at)
+        return Text("{question} Closes {at}. You have voted.", question=question, at=closes)
     if poll.place:
-        return Text("{question} Closes {at}. You have not voted yet.", question=question, at=at)
-    return Text("{question} Closes {at}.", question=question, at=at)
+        return Text("{question} Closes {at}. You have not voted yet.", question=question, at=closes)
+    return Text("{question} Closes {at}.", question=question, at=closes)
 
 
 def label(poll: Poll) -> LazyText:
-    """For autocomplete: which poll, what it asks, and whether it needs the reader."""
+    """Format an autocomplete label: the short id, the question, and the poll's status for the caller."""
     state = labels.STATES[PollStatus(poll.state)]
     if poll.state == PollStatus.OPEN and poll.place:
         state = Text("open, you have voted") if poll.voted else Text("open, you have not voted")
@@ -150,62 +154,69 @@ def label(poll: Poll) -> LazyText:
     return Text("{poll} {question} ({state})", poll=Code(poll.short), question=poll.question, state=state)
 
 
-# What waits for a vote
+# Pending votes
 
 
 def need(
     poll: Poll, elsewhere: str, *, entered_by: str, stands_for: str, changed: Sequence[LazyText]
 ) -> InboxItem:
-    """A poll that waits for the reader's vote. `elsewhere` names the group if it is another one; `entered_by` who
-    entered their vote, if somebody did: then they can look if it is right. `stands_for`: whose substitute they are.
-    `changed`: what was edited since they voted."""
+    """Build the inbox item for a poll that a member should vote on, or whose vote they should check.
+
+    Args:
+        poll: The poll, with the member's roll entry.
+        other_group: The name of the poll's group if it is not the current one, otherwise "".
+        entered_by: The name of the facilitator who entered the member's vote, or "".
+        alternate_for: The name of the person for whom the member votes as an alternate, or "".
+        edit_notices: Descriptions of the edits since the member voted.
+    """
     assert poll.shared is not None, "a poll that is stored"
-    counts = bool(changed) and poll.voted and not entered_by
-    stands = Text("Your vote counts.") if counts else _standing(poll, entered_by, stands_for)
-    asks = labels.join_sentences(Text("{question}", question=Bold(end_sentence(poll.question))), stands)
-    parts = (Plural("{n} part.", "{n} parts.", n=poll.parts),) if poll.parts else ()
-    listed = phrases.join_lines(
-        phrases.with_group_name(elsewhere, labels.join_sentences(*parts, stands)), *changed
+    vote_counts = bool(changed) and poll.voted and not entered_by
+    status = Text("Your vote counts.") if vote_counts else _standing(poll, entered_by, stands_for)
+    prompt = labels.join_sentences(Text("{question}", question=Bold(end_sentence(poll.question))), status)
+    item_count = (Plural("{n} part.", "{n} parts.", n=poll.parts),) if poll.parts else ()
+    page_text = phrases.join_lines(
+        phrases.with_group_name(elsewhere, labels.join_sentences(*item_count, status)), *changed
     )
-    needs_reading = poll.text or poll.parts or poll.link  # Nobody agrees to what they have not read.
-    read = (
+    # Voters should read the full text before they agree.
+    needs_reading = poll.text or poll.parts or poll.link
+    read_buttons = (
         (replace(make_poll_button(poll, Text("Read and vote"), "poll show"), style=ButtonStyle.PRIMARY),)
         if needs_reading
         else ()
     )
     return InboxItem(
-        phrases.join_lines(phrases.with_group_name(elsewhere, asks), *changed),
+        phrases.join_lines(phrases.with_group_name(elsewhere, prompt), *changed),
         _buttons_about(poll.shared),
         due=poll.closes_at,
-        push=asks
-        if counts
+        push=prompt
+        if vote_counts
         else Text(
             "Vote by {closes}: {question}", closes=ShortDateTime(poll.closes_at), question=poll.question
         ),
         at_once=bool(entered_by or changed) or poll.unconfirmed,
-        has_reminder=not (entered_by or counts)
+        has_reminder=not (entered_by or vote_counts)
         and poll.closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER,
         has_card=True,
-        page=ListItem(poll.short, verbatim(poll.question), listed, poll.opens_at, buttons=read),
+        page=ListItem(poll.short, verbatim(poll.question), page_text, poll.opens_at, buttons=read_buttons),
     )
 
 
-@lru_cache(maxsize=256)  # They are made once for all whose vote is missing.
+@lru_cache(maxsize=256)  # All pending voters get the same buttons.
 def _buttons_about(poll: SharedPoll) -> tuple[Button, ...]:
-    """The buttons to vote with. Each says what it is about."""
+    """Build the vote buttons, each carrying the question that it refers to."""
     row = next(block for block in vote_buttons(poll) if isinstance(block, ButtonRow | Select))
     buttons = row.buttons if isinstance(row, ButtonRow) else (row.asking,)
-    return tuple(replace(each, about=verbatim(poll.question)) for each in buttons)
+    return tuple(replace(button, about=verbatim(poll.question)) for button in buttons)
 
 
 def complete(poll: Poll, elsewhere: str) -> InboxItem:
-    """To the one who asked: everybody has voted."""
+    """Build the inbox item that tells the proposer that everyone has voted."""
     text = Text("Everybody has voted: {question}", question=Bold(poll.question))
     buttons = (
         make_poll_button(poll, Text("Close now"), "poll close"),
         make_poll_button(poll, Text("Details"), "poll show"),
     )
-    listed = ListItem(
+    list_item = ListItem(
         poll.short,
         verbatim(poll.question),
         phrases.with_group_name(elsewhere, Text("Everybody has voted.")),
@@ -217,19 +228,19 @@ def complete(poll: Poll, elsewhere: str) -> InboxItem:
         due=poll.closes_at,
         is_minor=True,
         key=f"{poll.key} complete",
-        page=listed,
+        page=list_item,
     )
 
 
 def came_late(poll: Poll, elsewhere: str) -> InboxItem:
-    """To the one who asked: the card could not be posted before."""
+    """Build the inbox item that offers the proposer an extension because the card was posted late."""
     text = Text(
         "{question} closes {closes}.", question=Bold(poll.question), closes=RelativeTime(poll.closes_at)
     )
-    more = make_poll_button(poll, Text("More time"), "poll extend")
+    extend_button = make_poll_button(poll, Text("More time"), "poll extend")
     return InboxItem(
         phrases.with_group_name(elsewhere, text),
-        (more,),
+        (extend_button,),
         due=poll.closes_at,
         key=f"late {poll.key}",
         page=poll.short,
@@ -237,7 +248,7 @@ def came_late(poll: Poll, elsewhere: str) -> InboxItem:
 
 
 def _standing(poll: Poll, entered_by: str = "", stands_for: str = "") -> LazyText:
-    """What follows the question."""
+    """Format the deadline and the member's voting status, which follow the question."""
     text: LazyText = Text("Closes {closes}.", closes=RelativeTime(poll.closes_at))
     if entered_by and poll.place and poll.place.choice:
         text = Text(
@@ -256,13 +267,18 @@ def _standing(poll: Poll, entered_by: str = "", stands_for: str = "") -> LazyTex
 
 
 def to_vote_on(polls: Sequence[tuple[Poll, str]], all_polls: Button) -> Iterator[Block]:
-    """The polls that wait for the reader's vote, with their buttons, each with the name of its group if it is another
-    one. `all_polls` lists the others."""
+    """Render the polls that the caller has yet to vote on, with their vote controls.
+
+    Each poll is paired with its group's name, or "" for the current group. `all_polls` is a button that
+    shows the full list.
+    """
     if not polls:
         yield Paragraph(Text("No poll waits for your vote."))
-    for poll, elsewhere in polls[:MOST_WAITING]:
+    for poll, other_group in polls[:MOST_WAITING]:
         question = Text("{question}", question=Bold(end_sentence(poll.question)))
-        yield Paragraph(phrases.with_group_name(elsewhere, labels.join_sentences(question, _standing(poll))))
+        yield Paragraph(
+            phrases.with_group_name(other_group, labels.join_sentences(question, _standing(poll)))
+        )
         yield from vote_buttons(poll)
     if len(polls) > MOST_WAITING:
         yield Paragraph(and_more(len(polls) - MOST_WAITING))

@@ -1,4 +1,4 @@
-"""The text for the minutes: one paragraph, in the language of the group."""
+"""The paragraph on a poll for a meeting's minutes."""
 
 from __future__ import annotations
 
@@ -17,35 +17,38 @@ from storage.polls.states import PollStatus
 
 
 def paragraph(details: PollDetails, outcome: PollOutcome) -> LazyText:
+    """Format a poll's date, question, outcome, turnout, rule and rationale as one paragraph."""
     poll, result = details.poll, outcome.result
-    on = Text("{poll}, {date}.", poll=poll.short, date=LongDate(poll.ended_at or poll.closes_at))
-    asked = Text("The group was asked: “{question}”", question=phrases.end_sentence(poll.question))
-    texts = [on, asked, outcome.full]
+    reference = Text("{poll}, {date}.", poll=poll.short, date=LongDate(poll.ended_at or poll.closes_at))
+    question = Text("The group was asked: “{question}”", question=phrases.end_sentence(poll.question))
+    texts = [reference, question, outcome.full]
     if result is not None and poll.state == PollStatus.CLOSED:
         if not result.overall.withheld:
             texts.append(
                 Text("{voted} of {seats} members voted.", voted=details.turnout, seats=details.seats)
             )
         texts += *_rule(details, result), *draws.minutes(details)
-    if why := outcome.why:
-        texts.append(Text("{name} wrote: “{text}”", name=why.by or Text("Somebody"), text=why.text))
+    if rationale := outcome.why:
+        texts.append(
+            Text("{name} wrote: “{text}”", name=rationale.by or Text("Somebody"), text=rationale.text)
+        )
     return labels.join_sentences(*texts)
 
 
 def _rule(details: PollDetails, result: PollResult) -> Iterator[LazyText]:
-    """What was asked besides a simple majority, and where that was missed."""
+    """Describe any rule beyond a simple majority, and the stakeholder groups that missed it."""
     rules = details.rules
     if rules.group_threshold == rules.threshold == MAJORITY and rules.method is VotingMethod.VOTE:
         yield Text("A majority in each stakeholder group that voted was needed.")
-        if rules.secret and (small := [line.stakeholder for line in result.lines if line.withheld]):
+        if rules.secret and (small := [row.stakeholder for row in result.lines if row.withheld]):
             yield counted_together(name for name in small if name)
     elif rules.group_threshold or rules.threshold not in (None, MAJORITY):
         yield from what_decides(rules)
-    for line in result.lines:
-        if line.enough is False and line.voted and not line.withheld and result.method is VotingMethod.VOTE:
+    for row in result.lines:
+        if row.enough is False and row.voted and not row.withheld and result.method is VotingMethod.VOTE:
             yield Text(
                 "{group}. Yes: {yes}. No: {no}.",
-                group=labels.stakeholder(capitalize_first(line.stakeholder or "")),
-                yes=line.count(YES),
-                no=line.count(NO),
+                group=labels.stakeholder(capitalize_first(row.stakeholder or "")),
+                yes=row.count(YES),
+                no=row.count(NO),
             )

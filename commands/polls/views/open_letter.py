@@ -1,4 +1,4 @@
-"""What a letter looks like that everybody can sign."""
+"""Views of a sign-on letter and its signatures."""
 
 from __future__ import annotations
 
@@ -17,28 +17,33 @@ from storage.polls.signatures import Organisation, Removal, Signatory, Signed
 
 
 def how_many(signed: Signed) -> LazyText:
-    """ "41 organisations and 12 people signed."."""
-    organisations: LazyText = Plural("{n} organisation", "{n} organisations", n=signed.organisations)
-    if left := signed.organisations - signed.confirmed:
-        organisations = with_badge(organisations, Plural("{n} not confirmed", "{n} not confirmed", n=left))
+    """Format the number of organisations and people who have signed."""
+    organizations: LazyText = Plural("{n} organisation", "{n} organisations", n=signed.organisations)
+    if unconfirmed := signed.organisations - signed.confirmed:
+        organizations = with_badge(
+            organizations, Plural("{n} not confirmed", "{n} not confirmed", n=unconfirmed)
+        )
     people = Plural("{n} person", "{n} people", n=signed.people)
     if signed.organisations and signed.people:
-        return Text("Signed: {organisations}, {people}.", organisations=organisations, people=people)
+        return Text("Signed: {organisations}, {people}.", organisations=organizations, people=people)
     if signed.organisations or signed.people:
-        return Text("Signed: {who}.", who=organisations if signed.organisations else people)
+        return Text("Signed: {who}.", who=organizations if signed.organisations else people)
     return Text("Nobody has signed yet.")
 
 
 def listed(organisations: Sequence[Organisation], people: Sequence[Signatory], more: int) -> Iterable[Block]:
-    """`more` signed who are not among these. Each kind has its own list: a person can take any name."""
+    """Render the signatories, followed by the number of those who are not listed.
+
+    Organisations, members and guests are listed separately, because a person can choose any name.
+    """
     if organisations or people:
         yield Heading(Text("Signed by"))
     for label, names in (
         (Text("Organisations:"), [*map(_organisation, organisations)]),
-        (Text("Members:"), [name_or_erased(each.name) for each in people if not each.is_guest]),
+        (Text("Members:"), [name_or_erased(person.name) for person in people if not person.is_guest]),
         (
             Text("Guests:"),
-            [with_badge(name_or_erased(each.name), Text("guest")) for each in people if each.is_guest],
+            [with_badge(name_or_erased(person.name), Text("guest")) for person in people if person.is_guest],
         ),
     ):
         if names:
@@ -50,33 +55,36 @@ def listed(organisations: Sequence[Organisation], people: Sequence[Signatory], m
 def _organisation(signed: Organisation) -> LazyText:
     if signed.confirmed_by:
         return with_badge(signed.name, Text("confirmed by {name}", name=name_or_erased(signed.confirmer)))
-    if signed.domain:  # Anybody can buy a domain that looks right. So readers see which one it is.
+    if signed.domain:  # Anyone can buy a plausible domain, so readers are shown which one it is.
         return with_badge(signed.name, Text("confirmed by an address at {domain}", domain=signed.domain))
     return with_badge(signed.name, Text("not confirmed"))
 
 
 def confirmed(poll: Poll, organisation: str) -> tuple[Block, ...]:
-    """To the facilitator who says so."""
-    back = make_poll_button(poll, Text(""), "poll confirm", organisation=organisation)
+    """Render the reply to the facilitator who verified an organisation's signature."""
+    confirm_button = make_poll_button(poll, Text(""), "poll confirm", organisation=organisation)
     text = Text("Confirmed: {organisation}. The letter shows your name beside it.", organisation=organisation)
-    return Paragraph(text), ButtonRow(make_inverse_buttons(back.path, *back.values))
+    return Paragraph(text), ButtonRow(make_inverse_buttons(confirm_button.path, *confirm_button.values))
 
 
 def removed(removals: Iterable[Removal]) -> Iterable[Block]:
-    """What was spam, and who says so."""
-    for each in removals:
+    """Render who removed each signature, and why."""
+    for removal in removals:
         text = Text(
-            "{name} removed a signature: {why}", name=name_or_erased(each.name), why=text_or_erased(each.why)
+            "{name} removed a signature: {why}",
+            name=name_or_erased(removal.name),
+            why=text_or_erased(removal.why),
         )
         yield Paragraph(text)
 
 
 def sign_button(poll: Poll) -> Button:
+    """Build a button that signs the letter's current text."""
     return make_poll_button(poll, Text("Sign"), "poll sign", read=poll.digest)
 
 
 def has_changed(poll: Poll) -> CommandError:
-    """To somebody who would sign an earlier text."""
+    """Build the error for an attempt to sign an earlier text of the letter."""
     text = Text("The letter has just changed. Please read it again: {question}", question=Bold(poll.question))
     return CommandError(
         text,
@@ -86,24 +94,26 @@ def has_changed(poll: Poll) -> CommandError:
 
 
 def take_back(poll: Poll, *, has_signed: bool) -> tuple[Button, ...]:
+    """Return a button that withdraws the caller's signature, or nothing if they have not signed."""
     return (make_poll_button(poll, Text("Take back"), "poll sign", whom="nobody"),) if has_signed else ()
 
 
 def signed(poll: Poll, organisation: str, *, is_confirmed: bool) -> tuple[Block, ...]:
-    """To the person who did it."""
+    """Render the confirmation of a signature. `organization` is "" for a personal signature."""
     text = Text("You signed for {organisation}.", organisation=Bold(organisation))
     if not organisation:
         text = Text("You signed, with your own name.")
-    again = Text("If the letter changes, we ask you again by e-mail or here.")
-    back = make_poll_button(poll, Text("Take back"), "poll sign", whom="nobody")
-    how = Text(
+    edit_notice = Text("If the letter changes, we ask you again by e-mail or here.")
+    withdraw_button = make_poll_button(poll, Text("Take back"), "poll sign", whom="nobody")
+    verification_notice = Text(
         "It is shown as not confirmed. A facilitator confirms it, or an e-mail address of the organisation."
     )
-    unconfirmed = (Paragraph(how),) if organisation and not is_confirmed else ()
-    return Paragraph(labels.join_sentences(text, again)), *unconfirmed, ButtonRow((back,))
+    unconfirmed = (Paragraph(verification_notice),) if organisation and not is_confirmed else ()
+    return Paragraph(labels.join_sentences(text, edit_notice)), *unconfirmed, ButtonRow((withdraw_button,))
 
 
 def unsigned(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
+    """Render the confirmation that a signature was withdrawn."""
     text = Text("You no longer sign this letter.")
     if organisation:
         text = Text("You no longer sign this letter for {organisation}.", organisation=Bold(organisation))
@@ -111,7 +121,10 @@ def unsigned(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
 
 
 def replaced(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
-    """Everybody signs once. `organisation`: for whom they had signed."""
+    """Render the notice that a new signature replaces the caller's earlier one.
+
+    Each person signs only once. `organization` is the one they had signed for, or "".
+    """
     text = Text("This replaces your signature with your own name.")
     if organisation:
         text = Text("This replaces your signature for {organisation}.", organisation=Bold(organisation))
@@ -119,18 +132,21 @@ def replaced(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
 
 
 def to_sign_again(poll: Poll, organisation: str, changed: Sequence[LazyText], *, counts: bool) -> InboxItem:
-    """Who does not answer is no longer listed, unless their signature `counts` for the new text."""
+    """Build the inbox item that tells a signatory that the letter has changed.
+
+    They are not listed until they sign again, unless their signature counts for the new text.
+    """
     text = Text("{word} {question}", word=Bold(Text("The letter changed:")), question=poll.question)
-    ask = Text("Do you still sign it? Until then you are not listed.")
+    prompt = Text("Do you still sign it? Until then you are not listed.")
     if counts:
-        ask = Text("Your signature counts.")
-    whom = "organisation" if organisation else "myself"
-    yes = make_poll_button(poll, Text("Sign again"), "poll sign", whom=whom, read=poll.digest)
-    read = make_poll_button(poll, Text("Read letter"), "poll show")
-    no = make_poll_button(poll, Text("Do not sign"), "poll sign", whom="nobody")
+        prompt = Text("Your signature counts.")
+    capacity = "organisation" if organisation else "myself"
+    sign = make_poll_button(poll, Text("Sign again"), "poll sign", whom=capacity, read=poll.digest)
+    read_button = make_poll_button(poll, Text("Read letter"), "poll show")
+    decline = make_poll_button(poll, Text("Do not sign"), "poll sign", whom="nobody")
     return InboxItem(
-        join_lines(text, *changed, ask),
-        (yes, read, no),
+        join_lines(text, *changed, prompt),
+        (sign, read_button, decline),
         names=not counts,
         key=f"sign {poll.key}",
         page=poll.short,

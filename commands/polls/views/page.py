@@ -1,4 +1,4 @@
-"""The page of a poll on the web: all that there is to know of it, also for somebody who comes years later."""
+"""A poll's web page, which is complete enough for someone who reads it years later."""
 
 from __future__ import annotations
 
@@ -54,8 +54,7 @@ from commands.polls.views.details import labelled, what_is_asked, your_vote
 from commands.polls.views.labels import NOT_ON_ROLL, make_poll_button
 from commands.polls.views.translations import in_each_language
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus as Stage
-from storage.polls.states import Visibility
+from storage.polls.states import PollStatus, Visibility
 
 Row = tuple[LazyText, LazyText]
 _KINDS = {
@@ -73,31 +72,37 @@ _SEEN = {
 
 
 _AT_HAND = ("poll extend", "poll amend", "poll nudge", "poll withdraw")
-"""What people who asked need most. Their other commands fold."""
+"""The commands that proposers use most. The others are in a collapsed section."""
 
 
 @frozen(kw_only=True)
 class PollPage:
+    """Everything that a poll's web page shows to one viewer."""
+
     details: PollDetails
     own: OwnVote
     within: RelatedDetails
     is_member: bool
     mails: bool
-    """Members can ask for a link by e-mail."""
+    """Whether members can request a sign-in link by email."""
     facts: Sequence[Row]
-    """What the page of its decision tells first."""
+    """The fields that come first on the page of the poll's decision."""
     day: str
-    """On which it ended, as people cite it."""
+    """The date on which the poll ended, formatted for citation."""
     parts: Sequence[Block]
     heard: ListItem | None
-    """The call in which everybody commented on it before."""
+    """The public comment period that preceded the poll, if any."""
     reminders: Sequence[Block]
-    """What became of them, for coordinators."""
+    """The delivery status of reminders, for coordinators."""
     manage: Sequence[Button]
 
     def blocks(self) -> tuple[Block, ...]:
-        """All that is asked comes before the vote. Once it is over, what follows comes before the numbers."""
-        details, poll, outcome, within = self.details, self.details.poll, self.details.outcome, self.within
+        """Render the page.
+
+        While the poll is open, the full text precedes the vote controls. Once it has ended, the follow-up
+        precedes the count.
+        """
+        details, poll, outcome, related = self.details, self.details.poll, self.details.outcome, self.within
         blocks: list[Block] = [Heading(verbatim(poll.question)), _state(details, self.day)]
         decision = outcome.decision if outcome and not self.facts else ""
         blocks.append(FieldList((*self.facts, *_facts(details, decision))))
@@ -115,20 +120,22 @@ class PollPage:
             blocks += Heading(Text("Why")), outcome.why
         if not details.is_over:
             blocks += (*self.parts, *_voting(details, self.own, member=self.is_member, mails=self.mails))
-        blocks += within.first
+        blocks += related.first
         if self.heard is not None:
             blocks += Heading(Text("What we asked, and what we heard")), self.heard
-        numbers = [_turnout(details)] if details.roll else []
-        if details.result is not None and not poll.parts:  # Each part has its own.
-            numbers = [*_votes(details, details.result, member=self.is_member)]
-        said = (
-            *within.blocks,
+        count_blocks = [_turnout(details)] if details.roll else []
+        if details.result is not None and not poll.parts:  # Each item has its own count.
+            count_blocks = [*_votes(details, details.result, member=self.is_member)]
+        discussion = (
+            *related.blocks,
             *conflicts.summary(details),
-            *([ButtonRow(within.buttons)] if within.buttons else []),
+            *([ButtonRow(related.buttons)] if related.buttons else []),
         )
         if details.is_over:
             blocks += self.parts
-        blocks += (*said, *numbers) if self.heard and details.is_over else (*numbers, *said)
+        blocks += (
+            (*discussion, *count_blocks) if self.heard and details.is_over else (*count_blocks, *discussion)
+        )
         if outcome is not None:
             text = Paragraph(minutes.paragraph(details, outcome))
             blocks.append(
@@ -140,17 +147,19 @@ class PollPage:
 
 
 def managed(title: LazyText, buttons: Sequence[Button]) -> tuple[Block, ...]:
-    """For people who look after a poll, on its page."""
-    at_hand = tuple(each for path in _AT_HAND for each in buttons if each.path == path)
-    others = tuple(each for each in buttons if each not in at_hand)
-    if not at_hand:
+    """Render a page's section of management buttons, with the less common ones collapsed."""
+    primary = tuple(button for path in _AT_HAND for button in buttons if button.path == path)
+    others = tuple(button for button in buttons if button not in primary)
+    if not primary:
         return (Heading(title), ButtonRow(others)) if others else ()
-    more = (Expandable(Button(Text("More choices"), "poll show"), (ButtonRow(others),)),) if others else ()
-    return Heading(title), ButtonRow(at_hand), *more
+    collapsed = (
+        (Expandable(Button(Text("More choices"), "poll show"), (ButtonRow(others),)),) if others else ()
+    )
+    return Heading(title), ButtonRow(primary), *collapsed
 
 
 def _turnout(details: PollDetails) -> Block:
-    """How many of each stakeholder group voted is always shown."""
+    """Render the turnout of each stakeholder group, which is never secret."""
     rows = tuple(
         (labels.stakeholder(size.stakeholder), _of(details.voted.get(size.stakeholder, 0), size.seats))
         for size in details.roll
@@ -172,7 +181,7 @@ def _state(details: PollDetails, day: str) -> StatusLine:
             Text("{day}. {text}", day=day, text=outcome.text) if day else outcome.text,
             outcome.tone,
         )
-    if poll.state == Stage.SCHEDULED:
+    if poll.state == PollStatus.SCHEDULED:
         opens = Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
         return StatusLine(Text("Not open yet"), opens, Tone.OPEN)
     return StatusLine(Text("Open"), Text("Closes {closes}.", closes=RelativeTime(poll.closes_at)), Tone.OPEN)
@@ -183,10 +192,10 @@ def _facts(details: PollDetails, decision: str) -> Iterable[Row]:
     if decision:
         yield Text("Decision"), Text("{decision}", decision=Code(decision))
     if details.roll:
-        voted = Text("Voted") if details.is_over else Text("Voted so far")
-        yield voted, _of(details.turnout, details.seats)
-    decides, how_many = what_is_asked(details)
-    yield Text("What decides"), labels.join_sentences(*decides, *how_many)
+        label = Text("Voted") if details.is_over else Text("Voted so far")
+        yield label, _of(details.turnout, details.seats)
+    rule, quorum = what_is_asked(details)
+    yield Text("What decides"), labels.join_sentences(*rule, *quorum)
     yield Text("Asked by"), name_or_erased(details.opener)
     if poll.agreed_in:
         yield Text("Agreed in"), Text("{meeting}", meeting=Code(poll.agreed_in))
@@ -196,51 +205,51 @@ def _facts(details: PollDetails, decision: str) -> Iterable[Row]:
 
 def _voting(details: PollDetails, own: OwnVote, *, member: bool, mails: bool) -> Iterable[Block]:
     poll = details.poll
-    votes = (member or bool(poll.people)) and poll.state == Stage.OPEN and poll.place is not None
-    if poll.options and (poll.method in ASKS or not votes):
+    can_vote = (member or bool(poll.people)) and poll.state == PollStatus.OPEN and poll.place is not None
+    if poll.options and (poll.method in ASKS or not can_vote):
         yield Heading(Text("Answers"))
         yield Paragraph(join_lines(*map(labels.option, poll.options)))
-    if votes:
+    if can_vote:
         yield Heading(Text("Your vote"), PageArea.VOTE)
         yield from your_vote(details, own)
         yield from vote_buttons(poll)
         yield Footnote(_SEEN[Visibility(poll.visibility)])
         yield Divider()
         return
-    if member and poll.state == Stage.SCHEDULED:
+    if member and poll.state == PollStatus.SCHEDULED:
         when = f"{poll.opens_at:%Y-%m-%d %H:%M} UTC"
         remind = blocks.make_button(
             Text("Remind me"), "reminder add", poll.group_id, text=poll.short, when=when
         )
         yield ButtonRow((remind,))
-    elif place := conflicts.own_place(own):
-        yield Paragraph(place)
-    elif member and poll.state == Stage.OPEN and poll.people:
+    elif voting_status := conflicts.own_place(own):
+        yield Paragraph(voting_status)
+    elif member and poll.state == PollStatus.OPEN and poll.people:
         yield Paragraph(NOT_ON_ROLL)
-    elif member and poll.state == Stage.OPEN:
+    elif member and poll.state == PollStatus.OPEN:
         yield Paragraph(Text("This poll opened before you joined, so you cannot vote on it."))
-    elif poll.state == Stage.OPEN:
+    elif poll.state == PollStatus.OPEN:
         link = Link(way_in(mails=mails), MessageRef(ChannelRef.for_page("in"), ""))
         yield Paragraph(
             Text("Members vote until {moment}. {link}", moment=ShortDateTime(poll.closes_at), link=link)
         )
 
 
-# Numbers
+# Vote counts
 
 
 def _votes(details: PollDetails, result: PollResult, *, member: bool) -> Iterable[Block]:
-    options, form = details.poll.options, result.method.traits.form
+    options, ballot_type = details.poll.options, result.method.traits.form
     if details.poll.people:
         yield from elections.render_count(options, details.rules, result)
-    elif form in (BallotType.OPTION, BallotType.OPTIONS) and result.overall.counts:
+    elif ballot_type in (BallotType.OPTION, BallotType.OPTIONS) and result.overall.counts:
         yield Heading(Text("Votes for each answer"))
         cast = (count for count in result.overall.counts if count != (ABSTAIN, 0))
         counts = sorted(cast, key=lambda count: -count[1])
-        rows = tuple((labels.format_choice(options, pick), (number,)) for pick, number in counts)
-        yield Breakdown((Text("votes", context="number"),), rows)
+        bars = tuple((labels.format_choice(options, choice), (number,)) for choice, number in counts)
+        yield Breakdown((Text("votes", context="number"),), bars)
     yield from draws.notes(details)
-    groups = [line for line in result.lines if line.stakeholder and line.seats]
+    groups = [row for row in result.lines if row.stakeholder and row.seats]
     if groups:
         yield from _votes_by_stakeholder(details, result, groups, member=member)
 
@@ -248,38 +257,40 @@ def _votes(details: PollDetails, result: PollResult, *, member: bool) -> Iterabl
 def _votes_by_stakeholder(
     details: PollDetails, result: PollResult, groups: Sequence[ResultRow], *, member: bool
 ) -> Iterable[Block]:
-    """How each stakeholder group voted. There is only the total where very few voted, and where the votes of a group
-    cannot be added up for each answer."""
-    small = [line for line in groups if line.withheld]
-    named = [(_named(line), line) for line in groups if not line.withheld and line.voted]
-    added_up = result.method is not VotingMethod.ROUGH and result.method.traits.form not in (
+    """Render how each stakeholder group voted.
+
+    Only the turnout is shown if too few voted, or if a group's ballots cannot be added up by option.
+    """
+    small = [row for row in groups if row.withheld]
+    labeled_rows = [(_named(row), row) for row in groups if not row.withheld and row.voted]
+    is_additive = result.method is not VotingMethod.ROUGH and result.method.traits.form not in (
         BallotType.RANKING,
         BallotType.MARKS,
     )
-    if not named or not added_up:
+    if not labeled_rows or not is_additive:
         yield _turnout(details)
         return
     if result.merged:
-        named.append((Text("{groups}", groups=join_and(*map(_named, small))), result.merged))
+        labeled_rows.append((Text("{groups}", groups=join_and(*map(_named, small))), result.merged))
     yield Heading(Text("What each stakeholder group said"))
     if small:
-        yield Paragraph(counted_together(line.stakeholder or "" for line in small))
-    if silent := [line for line in groups if not line.voted]:
+        yield Paragraph(counted_together(row.stakeholder or "" for row in small))
+    if silent := [row for row in groups if not row.voted]:
         yield Paragraph(
             Text(
                 "Nobody voted in {groups}.",
-                groups=join_and(*(StakeholderName(each.stakeholder or "") for each in silent)),
+                groups=join_and(*(StakeholderName(silent_row.stakeholder or "") for silent_row in silent)),
             )
         )
-    agreed: list[ResultRow] = []
+    unanimous: list[ResultRow] = []
     if not member and details.poll.visibility != Visibility.OPEN:
-        # The numbers would tell the public how each of them voted.
-        agreed = [line for _, line in named if _is_of_one_mind(line)]
-        named = [(name, line) for name, line in named if line not in agreed]
-    if named:
-        yield from _by_group(details.poll.options, result, named)
-    for line in agreed:
-        yield _of_one_mind(details.poll.options, line)
+        # A unanimous group's numbers would tell the public how each member voted.
+        unanimous = [row for _, row in labeled_rows if _is_of_one_mind(row)]
+        labeled_rows = [(name, row) for name, row in labeled_rows if row not in unanimous]
+    if labeled_rows:
+        yield from _by_group(details.poll.options, result, labeled_rows)
+    for row in unanimous:
+        yield _of_one_mind(details.poll.options, row)
 
 
 def _is_of_one_mind(line: ResultRow) -> bool:
@@ -291,13 +302,13 @@ def _is_of_one_mind(line: ResultRow) -> bool:
 
 
 def _of_one_mind(options: Sequence[str], line: ResultRow) -> Paragraph:
-    """What such a stakeholder group said, without a number."""
-    pick = next(pick for pick, votes in line.counts if votes)
-    said = {YES: Text("in favour", context="vote"), NO: Text("against")}.get(
-        pick, labels.format_choice(options, pick)
+    """Render a unanimous stakeholder group's choice without a number."""
+    choice = next(choice for choice, votes in line.counts if votes)
+    position = {YES: Text("in favour", context="vote"), NO: Text("against")}.get(
+        choice, labels.format_choice(options, choice)
     )
     group = labels.stakeholder(capitalize_first(line.stakeholder or ""))
-    return Paragraph(Text("{label} {said}", label=Bold(Text("{label}:", label=group)), said=said))
+    return Paragraph(Text("{label} {said}", label=Bold(Text("{label}:", label=group)), said=position))
 
 
 def _named(line: ResultRow) -> LazyText:
@@ -312,34 +323,37 @@ def _named(line: ResultRow) -> LazyText:
 def _by_group(
     options: Sequence[str], result: PollResult, named: Sequence[tuple[LazyText, ResultRow]]
 ) -> Iterable[Block]:
-    """Bars where the answers are the method's own; where the poll brings its answers, a table of them."""
+    """Render bars for a method with fixed choices, or a table for a poll with its own options."""
     traits = result.method.traits
-    picks = [pick for pick, _ in result.overall.counts or named[0][1].counts]
+    choices = [choice for choice, _ in result.overall.counts or named[0][1].counts]
     if traits.form is BallotType.ANSWER:
-        picks = labels.by_side(picks, result.method)
-        parts = tuple(labels.counted_words(options, pick) for pick in picks)
-        rows = tuple((name, tuple(map(line.count, picks))) for name, line in named)
-        yield Breakdown(parts, rows, tuple(line.seats for _, line in named), labels.neutral(picks))
+        choices = labels.by_side(choices, result.method)
+        legend = tuple(labels.counted_words(options, choice) for choice in choices)
+        rows = tuple((name, tuple(map(row.count, choices))) for name, row in named)
+        yield Breakdown(legend, rows, tuple(row.seats for _, row in named), labels.neutral(choices))
         return
-    head = Text("Answer", context="poll"), *(name for name, _ in named)
+    header = Text("Answer", context="poll"), *(name for name, _ in named)
     yield Table(
-        head,
+        header,
         tuple(
-            (labels.format_choice(options, pick), *(Text("{n}", n=line.count(pick)) for _, line in named))
-            for pick in picks
+            (labels.format_choice(options, choice), *(Text("{n}", n=row.count(choice)) for _, row in named))
+            for choice in choices
         ),
     )
 
 
-# Among others
+# List entries
 
 
 def entry(poll: Poll, outcome: PollOutcome | None = None, voted: int = 0, seats: int = 0) -> ListItem:
-    """`outcome`: once it is over. `voted` of `seats`, where that is told while it is open."""
+    """Build a poll's entry in a list on a web page.
+
+    It shows the outcome if one is given, and an open poll's turnout if `eligible_count` is not 0.
+    """
     closes = RelativeTime(poll.closes_at)
     if outcome is not None:
         status = outcome.line.line
-    elif poll.state == Stage.SCHEDULED:
+    elif poll.state == PollStatus.SCHEDULED:
         status = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))
     elif poll.method == VotingMethod.NAMES:
         status = Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at))
@@ -358,8 +372,11 @@ def entry(poll: Poll, outcome: PollOutcome | None = None, voted: int = 0, seats:
 
 
 def invitation(poll: Poll) -> ListItem:
-    """For the public, of what is open to everybody."""
+    """Build a list entry that invites the public to comment or sign."""
     label = Text("Read and sign") if poll.method == VotingMethod.SIGNATURES else Text("Read and comment")
-    listed, read = entry(poll), replace(make_poll_button(poll, label, "poll show"), style=ButtonStyle.PRIMARY)
-    text = labels.join_sentences(listed.text, Text("You need no account."))
-    return replace(listed, text=text, buttons=(replace(read, about=listed.title),))
+    list_item, read_button = (
+        entry(poll),
+        replace(make_poll_button(poll, label, "poll show"), style=ButtonStyle.PRIMARY),
+    )
+    text = labels.join_sentences(list_item.text, Text("You need no account."))
+    return replace(list_item, text=text, buttons=(replace(read_button, about=list_item.title),))

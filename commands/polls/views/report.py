@@ -1,4 +1,4 @@
-"""The report on a poll in parts: a table of all, then each part."""
+"""The report on a multipart poll: a summary table, then a section for each item."""
 
 from __future__ import annotations
 
@@ -14,60 +14,71 @@ from commands.polls.rules.methods import NO
 from commands.polls.views.labels import STATES
 from storage.objections.objections import PollObjections
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus as Stage
+from storage.polls.states import PollStatus
 
 
 @frozen
 class PartReport:
-    """`outcome`: None while it is open. `said`: objections with their answers, comments and minority views."""
+    """One item of a multipart poll, with its outcome and the responses to it."""
 
     part: Poll
     outcome: PollOutcome | None
+    """The outcome, or None while the item is open."""
     raised: PollObjections
     said: tuple[Block, ...]
+    """The rendered objections with their responses, the comments and the minority views."""
 
     @property
     def state(self) -> LazyText:
-        return self.outcome.word if self.outcome else STATES[Stage(self.part.state)]
+        """The label of the outcome, or of the status if there is no outcome yet."""
+        return self.outcome.word if self.outcome else STATES[PollStatus(self.part.state)]
 
 
 def table(reports: Sequence[PartReport]) -> tuple[Block, ...]:
-    head = Text("Part"), Text("Title"), Text("Outcome"), Text("Against")
+    """Render a table with each item's number, title, outcome and opposition."""
+    header = Text("Part"), Text("Title"), Text("Outcome"), Text("Against")
     rows = tuple(
-        (Text("{part}", part=Code(each.part.short)), verbatim(each.part.question), each.state, _against(each))
-        for each in reports
+        (
+            Text("{part}", part=Code(report.part.short)),
+            verbatim(report.part.question),
+            report.state,
+            _against(report),
+        )
+        for report in reports
     )
-    return Heading(Text("All parts")), Table(head, rows)
+    return Heading(Text("All parts")), Table(header, rows)
 
 
 def each_part(reports: Sequence[PartReport], whole: PollOutcome | None) -> tuple[Block, ...]:
-    """The parts one below the other. What was written of the `whole` stands once, above them."""
+    """Render a section for each item, omitting the rationale that is shown once for the whole poll."""
     return tuple(block for report in reports for block in _part(report, whole.why if whole else None))
 
 
 def _against(report: PartReport) -> LazyText:
-    """By stakeholder group: how many voted no, with those who object. Until that is counted, who objects."""
-    if report.part.state == Stage.WITHDRAWN:
+    """Format the no votes by stakeholder group, or the open objections if there is no such count."""
+    if report.part.state == PollStatus.WITHDRAWN:
         return Text("–")
-    against = Counter(each.stakeholder or each.name for each in report.raised.objections if each.is_open)
-    if report.outcome and (counted := report.outcome.result) and NO in counted.method.traits.answers:
-        lines = [*counted.lines, *((counted.merged,) if counted.merged else ())]
-        against = Counter({line.stakeholder or "": line.count(NO) for line in lines if line.count(NO)})
-    named = (
+    against = Counter(
+        objection.stakeholder or objection.name for objection in report.raised.objections if objection.is_open
+    )
+    if report.outcome and (result := report.outcome.result) and NO in result.method.traits.answers:
+        rows = [*result.lines, *((result.merged,) if result.merged else ())]
+        against = Counter({row.stakeholder or "": row.count(NO) for row in rows if row.count(NO)})
+    counts = (
         Text("{group} {n}", group=StakeholderName(capitalize_first(name)), n=number)
         if name
         else Text("{n}", n=number)
         for name, number in against.items()
     )
-    return Text("{groups}", groups=join_and(*named)) if against else Text("–")
+    return Text("{groups}", groups=join_and(*counts)) if against else Text("–")
 
 
 def _part(report: PartReport, of_whole: Quote | None) -> Iterable[Block]:
-    part = report.part
-    yield Heading(Text("{n}. {topic}", n=part.part, topic=part.question))
-    if part.text:
-        yield Paragraph(verbatim(part.text))
+    item = report.part
+    yield Heading(Text("{n}. {topic}", n=item.part, topic=item.question))
+    if item.text:
+        yield Paragraph(verbatim(item.text))
     if report.outcome is not None:
         yield from (block for block in report.outcome.blocks if block != of_whole)
-    for block in report.said:  # The headings of a page would be as large as that of the part.
+    for block in report.said:  # A nested heading would be as large as the item's own.
         yield Paragraph(Text("{title}", title=Bold(block.text))) if isinstance(block, Heading) else block

@@ -1,4 +1,4 @@
-"""What the votes say: one word for it, and the one reason."""
+"""The wording of a counted result: a short label and the reason for it."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from storage.polls.polls import PollBase
 from storage.polls.signatures import Signed
 
 NAMED = 2
-"""Stakeholder groups that are named; more are counted."""
+"""The most stakeholder groups that are named. More are only counted."""
 FOLLOWING = 2
-"""Answers that are named after the winner."""
+"""The most options that are named after the winner."""
 CHECKED_IN = 4
-"""Answers of a check-in that are named."""
+"""The most choices that the outcome of a check-in names."""
 
 _PASSED, _FAILED, _NONE = Text("Passed"), Text("Did not pass"), Text("No result")
 
 
 class _Wording(NamedTuple):
-    """One case in words. Advice never reads as a decision, so it has a word of its own."""
+    """The wording of one result. A non-binding result has its own label, so that it never reads as a decision."""
 
     word: LazyText
     reason: LazyText
@@ -41,7 +41,10 @@ class _Wording(NamedTuple):
 
 
 def by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
-    """What the votes alone say. Places that show it ask `get_outcome`, which knows what came later."""
+    """Build a poll's outcome from its count alone.
+
+    Use `get_outcome` for display, because it also reflects later determinations and appeals.
+    """
     outcome = _by_votes(poll, result)
     if result.renewed:
         return replace(outcome, word=Text("{word}, after a new vote", word=outcome.word))
@@ -49,9 +52,9 @@ def by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
 
 
 def not_done(outcome: PollOutcome, why: LazyText) -> PollOutcome:
-    """What the poll decided could not be carried out."""
-    word = Text("{word}, but not carried out", word=outcome.word) if outcome.adopted else outcome.word
-    return replace(outcome, word=word, text=labels.join_sentences(outcome.text, why), tone=Tone.CARE)
+    """Return an outcome with the explanation of why its result could not be carried out."""
+    label = Text("{word}, but not carried out", word=outcome.word) if outcome.adopted else outcome.word
+    return replace(outcome, word=label, text=labels.join_sentences(outcome.text, why), tone=Tone.CARE)
 
 
 def _by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
@@ -62,30 +65,31 @@ def _by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
         poll.part and result.method is VotingMethod.SCORE and verdict.decides
     ):
         return _graded(poll, result)
-    word, reason, advice = _wording(poll, result)
+    label, reason, advisory_label = _wording(poll, result)
     if verdict.drawn:
         drawn = Text("A draw broke the tie.")
-        # Where nobody ranked anything, the draw is all that there is to say.
-        is_all = verdict.case is ResultReason.RANKED and len(verdict.answers) == verdict.winners
-        reason = drawn if is_all else labels.join_sentences(reason, drawn)
+        # If no option was ranked behind the winners, the draw is the only reason.
+        is_draw_only = verdict.case is ResultReason.RANKED and len(verdict.answers) == verdict.winners
+        reason = drawn if is_draw_only else labels.join_sentences(reason, drawn)
     if is_advice(poll, result):
         note: LazyText = Text("This is advice.")
         if result.too_few_decide:
             needed = result.overall.turnout
             note = Plural("This is advice: {n} vote decides.", "This is advice: {n} votes decide.", n=needed)
         return PollOutcome(
-            advice, note if reason == Text("{word}.", word=advice) else labels.join_sentences(reason, note)
+            advisory_label,
+            note if reason == Text("{word}.", word=advisory_label) else labels.join_sentences(reason, note),
         )
     if verdict.case is ResultReason.TO_DECLARE:
-        return PollOutcome(word, reason, Tone.CARE)
+        return PollOutcome(label, reason, Tone.CARE)
     if not verdict.decides:
-        return PollOutcome(word, reason)
+        return PollOutcome(label, reason)
     adopted = result.passed or not result.method.traits.decides
-    return PollOutcome(word, reason, Tone.DONE if adopted else Tone.NOT, adopted)
+    return PollOutcome(label, reason, Tone.DONE if adopted else Tone.NOT, adopted)
 
 
 def is_advice(poll: PollBase, result: PollResult) -> bool:
-    """Whether what came out decides nothing: it was asked as advice, or too few voted."""
+    """Return whether a result is only advisory, because the poll is non-binding or too few voted."""
     return (
         result.method.traits.decides
         and not result.verdict.no_result
@@ -94,21 +98,21 @@ def is_advice(poll: PollBase, result: PollResult) -> bool:
 
 
 def is_in_favour(result: PollResult) -> bool:
-    """Whether those who voted were for it, however few they were."""
+    """Return whether the voters supported the proposal, even if the result is only advisory."""
     return result.verdict.case in (ResultReason.PASSED, ResultReason.AGREED)
 
 
 def tells_turnout(result: PollResult) -> bool:
-    """Whether the reason says already how many voted."""
+    """Return whether the reason for a result already states the turnout."""
     return result.verdict.case in (ResultReason.QUORUM, ResultReason.WITHHELD)
 
 
 def _graded(poll: PollBase, result: PollResult) -> PollOutcome:
-    """A whole names its best parts, and a part has its average."""
+    """Build the outcome of a scored poll, which names its top items, or of an item, with its average."""
     adopted = True if result.passed and poll.binding else None
-    if poll.part and (given := grade_of(result.overall)).people:
-        reason = Plural("{n} person graded it.", "{n} people graded it.", n=given.people)
-        return PollOutcome(Text("Average {points}", points=str(given)), reason, adopted=adopted)
+    if poll.part and (total := grade_of(result.overall)).people:
+        reason = Plural("{n} person graded it.", "{n} people graded it.", n=total.people)
+        return PollOutcome(Text("Average {points}", points=str(total)), reason, adopted=adopted)
     if poll.part or not result.verdict.answers:
         return PollOutcome(_NONE, Text("Nobody gave points."))
     best = (graded_part(title, f"{(points or 0) / 100:.1f}") for title, points in result.verdict.answers)
@@ -116,44 +120,44 @@ def _graded(poll: PollBase, result: PollResult) -> PollOutcome:
 
 
 def checked_in(poll: PollBase, result: PollResult) -> PollOutcome:
-    """A check-in proposes nothing, so nothing wins or passes: "Well 5, Slowly 3."."""
-    line = result.overall
-    if not line.voted:
+    """Build the outcome of a check-in, which gives totals but no winner: "Well 5, Slowly 3"."""
+    overall = result.overall
+    if not overall.voted:
         return PollOutcome(Text("Closed"), Text("Nobody voted."))
-    counts = sorted((each for each in line.counts if each[1]), key=lambda each: -each[1])
-    if line.withheld or result.method is VotingMethod.HUM or not counts:
+    counts = sorted((count for count in overall.counts if count[1]), key=lambda count: -count[1])
+    if overall.withheld or result.method is VotingMethod.HUM or not counts:
         return PollOutcome(
-            Text("Closed"), Text("{voted} of {seats} voted.", voted=line.voted, seats=line.seats)
+            Text("Closed"), Text("{voted} of {seats} voted.", voted=overall.voted, seats=overall.seats)
         )
-    answers = _others(poll.options, counts, CHECKED_IN, labels.format_button_label)
-    return PollOutcome(Text("Closed"), Text("{answers}.", answers=answers))
+    totals = _others(poll.options, counts, CHECKED_IN, labels.format_button_label)
+    return PollOutcome(Text("Closed"), Text("{answers}.", answers=totals))
 
 
 def commented(heard: Heard) -> PollOutcome:
-    """Everybody was asked for comments. It is done with when each has its answer."""
+    """Build the outcome of a public comment period, which is complete once every comment has a response."""
     if heard.waiting:
-        waits = Plural(
+        pending = Plural(
             "{n} comment waits for an answer.", "{n} comments wait for an answer.", n=heard.waiting
         )
-        return PollOutcome(Text("Closed"), waits, Tone.CARE)
+        return PollOutcome(Text("Closed"), pending, Tone.CARE)
     if heard.comments:
-        counted = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=heard.comments)
-        return PollOutcome(Text("Answered", context="call for comments"), counted, Tone.DONE)
+        answered = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=heard.comments)
+        return PollOutcome(Text("Answered", context="call for comments"), answered, Tone.DONE)
     return PollOutcome(Text("Closed"), Text("Nobody commented."), Tone.DONE)
 
 
 def signed(signatures: Signed) -> PollOutcome:
-    """Everybody could sign a letter."""
+    """Build the outcome of a closed sign-on letter, which counts its signatures."""
     return PollOutcome(Text("Closed"), open_letter.how_many(signatures), Tone.DONE)
 
 
 def _wording(poll: PollBase, result: PollResult) -> _Wording:
-    """The one table of all cases."""
-    options, verdict, withheld = poll.options, result.verdict, result.overall.withheld
-    counts = _counts(verdict, withheld=withheld)
+    """Return the wording for a result's reason."""
+    options, verdict, is_withheld = poll.options, result.verdict, result.overall.withheld
+    counts = _counts(verdict, withheld=is_withheld)
     match verdict.case:
         case ResultReason.PASSED:
-            return _Wording(_PASSED, _yes_and_no(counts, withheld=withheld), Text("In favour"))
+            return _Wording(_PASSED, _yes_and_no(counts, withheld=is_withheld), Text("In favour"))
         case ResultReason.AGREED:
             was_objected = verdict.settled or verdict.overruled
             if was_objected or not is_advice(poll, result):
@@ -162,7 +166,7 @@ def _wording(poll: PollBase, result: PollResult) -> _Wording:
             agreed = Text("{n} agreed.", n=verdict.yes) if verdict.yes else Text("{word}.", word=unopposed)
             return _Wording(_PASSED, agreed, unopposed)
         case ResultReason.MINORITY:
-            return _Wording(_FAILED, _yes_and_no(counts, withheld=withheld))
+            return _Wording(_FAILED, _yes_and_no(counts, withheld=is_withheld))
         case ResultReason.OBJECTED | ResultReason.BLOCKED:
             return _Wording(_FAILED, _stopped(verdict), Text("No agreement"))
         case ResultReason.GROUPS_AGAINST:
@@ -187,9 +191,9 @@ def _wording(poll: PollBase, result: PollResult) -> _Wording:
         ):
             return _winners(poll, result)
         case ResultReason.TIME if verdict.answers:
-            ((pick, people),) = verdict.answers
+            ((choice, people),) = verdict.answers
             can_come = Text("{n} of {seats} can come.", n=people or 0, seats=verdict.seats)
-            return _Wording(labels.format_choice(options, pick), can_come)
+            return _Wording(labels.format_choice(options, choice), can_come)
         case ResultReason.TIME:
             return _Wording(_NONE, Text("No time suits anybody."))
         case ResultReason.TO_DECLARE:
@@ -199,19 +203,19 @@ def _wording(poll: PollBase, result: PollResult) -> _Wording:
 
 
 def _winners(poll: PollBase, result: PollResult) -> _Wording:
-    """Of a poll with answers of its own."""
+    """Return the wording for a poll with its own options."""
     options, verdict = poll.options, result.verdict
-    won = [labels.format_choice(options, pick) for pick, _ in verdict.answers[: verdict.winners or 1]]
+    winners = [labels.format_choice(options, choice) for choice, _ in verdict.answers[: verdict.winners or 1]]
     reason = _fallen(poll, verdict) if verdict.case is ResultReason.DEFAULT else _answers(options, verdict)
-    if len(won) > 1:
-        names = join_and(*won)
+    if len(winners) > 1:
+        names = join_and(*winners)
         return _Wording(
             Text("Elected: {answers}", answers=names), reason, Text("{answers} lead", answers=names)
         )
     if is_advice(poll, result) and verdict.answers[0][1] is not None and _with_votes(verdict.answers[1:]):
         reason = Text("{answers}.", answers=_others(options, verdict.answers, 1 + FOLLOWING))
-    word = _FAILED if verdict.case is ResultReason.NOT_ENOUGH else won[0]
-    return _Wording(word, reason, Text("{answer} leads", answer=won[0]))
+    label = _FAILED if verdict.case is ResultReason.NOT_ENOUGH else winners[0]
+    return _Wording(label, reason, Text("{answer} leads", answer=winners[0]))
 
 
 def _tied(poll: PollBase, result: PollResult) -> LazyText:
@@ -222,7 +226,7 @@ def _tied(poll: PollBase, result: PollResult) -> LazyText:
     if is_advice(poll, result):
         return reason[0]
     if result.winners:  # The tie is about the last seats.
-        elected = join_and(*(labels.format_choice(options, pick) for pick in result.winners))
+        elected = join_and(*(labels.format_choice(options, choice) for choice in result.winners))
         reason.append(Text("Elected already: {answers}.", answers=elected))
     if poll.purpose and to_draw(load_rules(poll.rules), options, result):
         reason.append(Text("A draw decides."))
@@ -296,7 +300,7 @@ def _stopped(verdict: Verdict) -> LazyText:
 def _yes_and_no(counts: Sequence[LazyText], *, withheld: bool) -> LazyText:
     if withheld:
         return Text("The numbers are secret.")
-    # Of an organisation that is divided, no vote may count.
+    # Under an affiliation cap, a divided organisation may have no counted vote.
     return counts[0] if counts else Text("Yes: {yes}. No: {no}.", yes=0, no=0)
 
 
@@ -340,62 +344,65 @@ def _groups_against(verdict: Verdict) -> LazyText:
 
 
 def _answers(options: Sequence[str], verdict: Verdict) -> LazyText:
-    """The winner's number, then who came after it: "7 votes. Geneva 4, Lima 1."."""
-    first = verdict.answers[0][1]
+    """Format the winner's total and the runners-up: "7 votes. Geneva 4, Lima 1"."""
+    winner_total = verdict.answers[0][1]
     if verdict.case is ResultReason.NOT_ENOUGH:
         return Plural(
             "{answer} has the most votes, {votes}, but {n} was needed.",
             "{answer} has the most votes, {votes}, but {n} were needed.",
             n=verdict.needed,
             answer=labels.format_choice(options, verdict.answers[0][0]),
-            votes=first or 0,
+            votes=winner_total or 0,
         )
-    behind = _with_votes(verdict.answers[verdict.winners or 1 :])
+    runners_up = _with_votes(verdict.answers[verdict.winners or 1 :])
     if verdict.preferred:
-        votes, voted = {pick: votes for pick, votes, _ in verdict.preferred}, verdict.voted
-        last = labels.format_choice(options, f"#{len(options)}")
+        votes, voted = {choice: votes for choice, votes, _ in verdict.preferred}, verdict.voted
+        default_option = labels.format_choice(options, f"#{len(options)}")
         return Text(
-            "{n} of {voted} prefer it to {last}.", n=votes[verdict.answers[0][0]], voted=voted, last=last
+            "{n} of {voted} prefer it to {last}.",
+            n=votes[verdict.answers[0][0]],
+            voted=voted,
+            last=default_option,
         )
-    if verdict.case is ResultReason.RANKED and not behind:
+    if verdict.case is ResultReason.RANKED and not runners_up:
         return Text("There was no other answer.")
     if verdict.case is ResultReason.RANKED:
-        return Text("Then {answers}.", answers=_others(options, behind))
+        return Text("Then {answers}.", answers=_others(options, runners_up))
     if verdict.case is ResultReason.MOST_POINTS:
-        own: LazyText = Plural("{n} point.", "{n} points.", n=first or 0)
+        winner_text: LazyText = Plural("{n} point.", "{n} points.", n=winner_total or 0)
     else:
-        own = Plural("{n} vote.", "{n} votes.", n=first or 0)
-    if not behind:
-        return own
-    return labels.join_sentences(own, Text("{answers}.", answers=_others(options, behind)))
+        winner_text = Plural("{n} vote.", "{n} votes.", n=winner_total or 0)
+    if not runners_up:
+        return winner_text
+    return labels.join_sentences(winner_text, Text("{answers}.", answers=_others(options, runners_up)))
 
 
 def _fallen(poll: PollBase, verdict: Verdict) -> LazyText:
-    """Why no answer holds against the last one: what the one that most people prefer to it missed."""
-    pick, votes, against = verdict.preferred[0]
-    answer, needed = labels.format_choice(poll.options, pick), quorum_of(verdict.seats)
+    """Explain which requirement the strongest option missed against the default option."""
+    choice, votes, against = verdict.preferred[0]
+    option, needed = labels.format_choice(poll.options, choice), quorum_of(verdict.seats)
     if votes < needed:
         return Plural(
             "{votes} prefer {answer}, {n} was needed.",
             "{votes} prefer {answer}, {n} were needed.",
             n=needed,
             votes=votes,
-            answer=answer,
+            answer=option,
         )
     if votes <= against:
-        return Text("{n} of {voted} prefer it to {answer}.", n=against, voted=verdict.voted, answer=answer)
+        return Text("{n} of {voted} prefer it to {answer}.", n=against, voted=verdict.voted, answer=option)
     ratio = load_rules(poll.rules).ratio
     return Text(
         "{votes} to {against} for {answer}, {ratio} to 1 was needed.",
         votes=votes,
         against=against,
-        answer=answer,
+        answer=option,
         ratio=ratio,
     )
 
 
 def _with_votes(answers: Sequence[tuple[str, int | None]]) -> list[tuple[str, int | None]]:
-    return [(pick, number) for pick, number in answers if number != 0]
+    return [(choice, number) for choice, number in answers if number != 0]
 
 
 def _others(
@@ -404,13 +411,13 @@ def _others(
     most: int = FOLLOWING,
     name: Callable[[Sequence[str], str], LazyText] = labels.format_choice,
 ) -> LazyText:
-    """With commas only, since each has its number: "Geneva 4, Lima 1 and 2 more"."""
+    """Format options with their totals, separated by commas: "Geneva 4, Lima 1 and 2 more"."""
     text: LazyText | None = None
     answers = _with_votes(answers) or answers
-    for pick, number in answers[:most]:
-        named = name(options, pick)
-        one = named if number is None else Text("{answer} {n}", answer=named, n=number)
-        text = one if text is None else Text("{before}, {answer}", before=text, answer=one)
+    for choice, number in answers[:most]:
+        option = name(options, choice)
+        entry = option if number is None else Text("{answer} {n}", answer=option, n=number)
+        text = entry if text is None else Text("{before}, {answer}", before=text, answer=entry)
     assert text is not None, "answers to name"
-    more = len(answers) - most
-    return Text("{answers} and {n} more", answers=text, n=more) if more > 0 else text
+    omitted = len(answers) - most
+    return Text("{answers} and {n} more", answers=text, n=omitted) if omitted > 0 else text

@@ -1,4 +1,4 @@
-"""The words for what became of a question besides its votes: declared, challenged, replaced or cancelled."""
+"""Outcomes that do not come from the count: determined, challenged, replaced or cancelled."""
 
 from __future__ import annotations
 
@@ -28,70 +28,80 @@ _CAUSES: Mapping[str, Text] = {
 
 
 def cancelled(changes: Sequence[Change]) -> PollOutcome:
-    """It may have been cancelled twice: the last time counts."""
+    """Build the outcome of a cancelled poll from its most recent cancellation."""
     for change in reversed(changes):
         if change.kind in _CAUSES:
             return PollOutcome(Text("Cancelled"), _CAUSES[change.kind])
         if change.kind == ChangeKind.WITHDRAWN:
-            why = Quote(verbatim(change.reason), name_or_erased(change.name)) if change.reason else None
+            rationale = Quote(verbatim(change.reason), name_or_erased(change.name)) if change.reason else None
             return PollOutcome(
-                Text("Cancelled"), Text("{name} cancelled it.", name=name_or_erased(change.name)), why=why
+                Text("Cancelled"),
+                Text("{name} cancelled it.", name=name_or_erased(change.name)),
+                why=rationale,
             )
     return PollOutcome(Text("Cancelled"), Text("No reason was given."))
 
 
 def waits(name: str, due_at: datetime, tie: LazyText | None) -> PollOutcome:
-    """`name` is who declares the outcome, if that is one person. They have the casting vote in a `tie`."""
-    by, date = name_or_erased(name) if name else Text("A facilitator"), ShortDateTime(due_at)
+    """Build the outcome of a closed poll that is awaiting a determination.
+
+    `name` is the person who will determine it, or "" for any facilitator. `tie` describes a tie in which
+    they have the casting vote.
+    """
+    determiner, date = name_or_erased(name) if name else Text("A facilitator"), ShortDateTime(due_at)
     if tie is None:
-        text = Text("{name} declares the outcome by {date}.", name=by, date=date)
+        text = Text("{name} declares the outcome by {date}.", name=determiner, date=date)
         return PollOutcome(Text("Closed"), text, Tone.CARE)
     return PollOutcome(
-        Text("Tie"), Text("{tie} {name} decides by {date}.", tie=tie, name=by, date=date), Tone.CARE
+        Text("Tie"), Text("{tie} {name} decides by {date}.", tie=tie, name=determiner, date=date), Tone.CARE
     )
 
 
 def _declared_as(outcome: str, won: Sequence[str], *, adopted: bool) -> LazyText:
-    """The outcome, and what it means: "Rough consensus for CBOR", "Adopted, with dissent"."""
-    word = outcome_name(outcome)
-    if outcome in won or (meaning(outcome) is adopted and not won):  # By a casting vote, or in its own word.
-        return word
+    """Format a consensus level with its effect: "Rough consensus for CBOR", "Adopted, with dissent"."""
+    label = outcome_name(outcome)
+    # A casting vote names the winner, and some levels imply their effect.
+    if outcome in won or (meaning(outcome) is adopted and not won):
+        return label
     if outcome == "dissent" and adopted:
         return Text("{answer}, with dissent", answer=join_and(*won) if won else Text("Adopted"))
     if won:
-        return Text("{outcome} for {answers}", outcome=word, answers=join_and(*won))
+        return Text("{outcome} for {answers}", outcome=label, answers=join_and(*won))
     return (
-        Text("Adopted ({outcome})", outcome=word)
+        Text("Adopted ({outcome})", outcome=label)
         if adopted
-        else Text("Not adopted ({outcome})", outcome=word)
+        else Text("Not adopted ({outcome})", outcome=label)
     )
 
 
 def set_aside(decision: Decision, appeal: AppealCase) -> PollOutcome:
-    before = _declared_as(decision.outcome, decision.won, adopted=decision.adopted)
+    """Build the outcome of a decision that was set aside on appeal, quoting the ruling."""
+    previous = _declared_as(decision.outcome, decision.won, adopted=decision.adopted)
     ruling = Quote(text_or_erased(appeal.answer, alone=True), name_or_erased(appeal.answerer))
-    return PollOutcome(Text("Set aside on appeal"), _it_was(before), Tone.NOT, why=ruling)
+    return PollOutcome(Text("Set aside on appeal"), _it_was(previous), Tone.NOT, why=ruling)
 
 
 def by_person(decision: Decision, contests: Sequence[AppealCase], supporters: int) -> PollOutcome:
-    """A declared outcome that holds, with the `contests` against it. `supporters`: of the appeal that gathers them,
-    with the person who appeals."""
-    word = _declared_as(decision.outcome, decision.won, adopted=decision.adopted)
-    raised = [each for each in contests if each.state != AppealStatus.LAPSED]
-    text = _contested(decision, max(raised, key=_weight), supporters) if raised else _declared_by(decision)
+    """Build the outcome of a determination that still stands, with any challenge or appeal against it.
+
+    `supporter_count` belongs to the appeal that is gathering support, and includes the appellant.
+    """
+    label = _declared_as(decision.outcome, decision.won, adopted=decision.adopted)
+    active = [appeal for appeal in contests if appeal.state != AppealStatus.LAPSED]
+    text = _contested(decision, max(active, key=_weight), supporters) if active else _declared_by(decision)
     tone = Tone.DONE if decision.adopted else Tone.NOT
     if decision.state == DecisionStatus.CHALLENGED:
-        word, tone = Text("{outcome}, but challenged", outcome=word), Tone.CARE
+        label, tone = Text("{outcome}, but challenged", outcome=label), Tone.CARE
     elif decision.state == DecisionStatus.APPEALED:
-        word, tone = Text("{outcome}, but appealed", outcome=word), Tone.CARE
-    # Who changed it after a challenge wrote the reasons that count now.
-    author = next((each.answerer for each in raised if each.answer_seq == decision.rationale_seq), None)
-    why = Quote(text_or_erased(decision.rationale, alone=True), name_or_erased(author or decision.name))
-    return PollOutcome(word, text, tone, decision.adopted, why if decision.rationale_seq else None)
+        label, tone = Text("{outcome}, but appealed", outcome=label), Tone.CARE
+    # Whoever changed the outcome after a challenge wrote the current rationale.
+    author = next((appeal.answerer for appeal in active if appeal.answer_seq == decision.rationale_seq), None)
+    rationale = Quote(text_or_erased(decision.rationale, alone=True), name_or_erased(author or decision.name))
+    return PollOutcome(label, text, tone, decision.adopted, rationale if decision.rationale_seq else None)
 
 
 def _weight(contest: AppealCase) -> tuple[bool, int, int]:
-    """Of several, the reason tells of one that waits, then of the highest appeal, then of the last."""
+    """Return a sort key that prefers a pending appeal, then the highest stage, then the latest."""
     return (
         contest.state in (AppealStatus.OPEN, AppealStatus.GATHERING) and not contest.settled,
         contest.step,
@@ -100,24 +110,27 @@ def _weight(contest: AppealCase) -> tuple[bool, int, int]:
 
 
 def whole(outcome: PollOutcome, decision: Decision, parts: Sequence[PollOutcome]) -> PollOutcome:
-    """`outcome`: what its `parts` say. Where these were declared one by one, the whole has no reasons of its own."""
-    levels = outcome.text if len({part.word for part in parts}) > 1 else None
+    """Add the consensus levels and the rationale to the combined outcome of a multipart poll.
+
+    If its items were determined one by one, the poll has no rationale of its own.
+    """
+    levels = outcome.text if len({item.word for item in parts}) > 1 else None
     if not decision.rationale_seq:
         return replace(outcome, levels=levels)
-    why, text = (
-        Quote(text_or_erased(decision.rationale, alone=True), name_or_erased(decision.name)),
-        outcome.text,
-    )
-    if all(part.why == why for part in parts if part.decision):  # Else it would claim what others said later.
+    rationale = Quote(text_or_erased(decision.rationale, alone=True), name_or_erased(decision.name))
+    text = outcome.text
+    # Otherwise later determinations would be attributed to the wrong person.
+    if all(item.why == rationale for item in parts if item.decision):
         text = labels.join_sentences(text, _declared_by(decision))
-    return replace(outcome, text=text, levels=levels, why=why)
+    return replace(outcome, text=text, levels=levels, why=rationale)
 
 
 def replaced(before: PollOutcome, decision: Decision) -> PollOutcome:
-    word = Text("Replaced by D-{later}", later=decision.replaced_by)
+    """Build the outcome of a decision that a later decision has replaced."""
+    label = Text("Replaced by D-{later}", later=decision.replaced_by)
     return replace(
         before,
-        word=word,
+        word=label,
         text=_it_was(before.word),
         tone=Tone.OVER,
         adopted=False,
@@ -132,42 +145,41 @@ def _it_was(word: LazyText) -> LazyText:
 
 
 def declarer_name(decision: Decision) -> LazyText:
-    """Who answers a challenge, at the beginning of a sentence."""
+    """Format the name of the person who responds to a challenge, for the start of a sentence."""
     return name_or_erased(decision.name) if decision.declared_by else Text("A facilitator")
 
 
 def _declared_by(decision: Decision) -> LazyText:
-    declared, until = (
-        Text("Declared by {name}.", name=name_or_erased(decision.name)),
-        decision.challenge_until,
-    )
+    sentence = Text("Declared by {name}.", name=name_or_erased(decision.name))
+    until = decision.challenge_until
     if not decision.declared_by:
-        declared = Text("Nobody objected by {day}.", day=ShortDay(decision.decided_at))
+        sentence = Text("Nobody objected by {day}.", day=ShortDay(decision.decided_at))
     if until is None:
-        return declared
-    return labels.join_sentences(declared, Text("Can be challenged until {until}.", until=ShortDay(until)))
+        return sentence
+    return labels.join_sentences(sentence, Text("Can be challenged until {until}.", until=ShortDay(until)))
 
 
 def _contested(decision: Decision, last: AppealCase, supporters: int) -> LazyText:
-    by, date = name_or_erased(last.name), ShortDateTime(last.due_at or decision.changed_at)
+    appellant, date = name_or_erased(last.name), ShortDateTime(last.due_at or decision.changed_at)
     match AppealStatus(last.state):
-        case AppealStatus.OPEN if (
-            last.settled
-        ):  # Nobody answered in time, and the appeal that followed had too few supporters.
+        case AppealStatus.OPEN if last.settled:
+            # Nobody responded in time, and the appeal that followed had too few supporters.
             return _declared_by(decision)
         case AppealStatus.OPEN if not last.step:
             name = declarer_name(decision)
-            return Text("{by} challenges it. {name} answers by {date}.", by=by, name=name, date=date)
+            return Text("{by} challenges it. {name} answers by {date}.", by=appellant, name=name, date=date)
         case AppealStatus.KEPT:
             return Text("Kept after a challenge.")
         case AppealStatus.CHANGED:
             return Text("Changed after a challenge.")
         case AppealStatus.GATHERING:
-            return Text("{by} appeals. {count}", by=by, count=phrases.supporters(supporters, last.needs))
+            return Text(
+                "{by} appeals. {count}", by=appellant, count=phrases.supporters(supporters, last.needs)
+            )
         case AppealStatus.OPEN:
             return Text(
                 "{by} appeals. {body} decides by {date}.",
-                by=by,
+                by=appellant,
                 body=phrases.appeal_body(last.body),
                 date=date,
             )

@@ -1,4 +1,4 @@
-"""How translations of a question are shown: to who adds one, and beside the first text."""
+"""Views of a poll's translations, for the translator and beside the original text."""
 
 from __future__ import annotations
 
@@ -15,43 +15,47 @@ from storage.polls.polls import PollBase
 from storage.polls.translations import Said
 
 _ROOM = 2000
-"""Characters of all languages together, in the details of a chat."""
+"""The most characters, in all languages together, that the details show in a chat."""
 
 
 def listed(answers: Sequence[str]) -> TextList:
-    """As they were typed, and not for the reader."""
-    return join_and(*(option(str(answer)) for answer in answers))
+    """List options as they were entered, without translating them for the viewer."""
+    return join_and(*(option(str(label)) for label in answers))
 
 
 def in_each_language(poll: PollBase, *, whole: bool = False) -> FieldList:
-    """The first text, and then each translation with the name of its language. Without `whole`, what is too long for a
-    chat is left out: the background, and then the answers."""
-    others = poll.translated
-    is_told = any(each["text"] for each in others.values())
-    first = Said(question=str(poll.question), options=poll.options, text=str(poll.text) if is_told else "")
+    """Render the original text and each translation, labelled with its language.
+
+    Unless `in_full` is set, the background and then the options are left out to fit a chat message.
+    """
+    translations = poll.translated
+    has_background = any(text["text"] for text in translations.values())
+    original = Said(
+        question=str(poll.question), options=poll.options, text=str(poll.text) if has_background else ""
+    )
     names: list[LazyText] = [Text("First text, which counts")]
-    names += (verbatim(capitalize_first(get_native_name(language))) for language in others)
-    texts = [first, *others.values()]
+    names += (verbatim(capitalize_first(get_native_name(language))) for language in translations)
+    texts = [original, *translations.values()]
     if not whole and _length(texts) > _ROOM:
-        texts = [Said(question=each["question"], options=each["options"], text="") for each in texts]
+        texts = [Said(question=text["question"], options=text["options"], text="") for text in texts]
     if not whole and _length(texts) > _ROOM:
-        texts = [Said(question=each["question"], options=(), text="") for each in texts]
+        texts = [Said(question=text["question"], options=(), text="") for text in texts]
     return FieldList(tuple(zip(names, map(_said, texts), strict=True)))
 
 
 def _length(texts: Sequence[Said]) -> int:
-    return sum(len("".join((each["question"], *each["options"], each["text"]))) for each in texts)
+    return sum(len("".join((text["question"], *text["options"], text["text"]))) for text in texts)
 
 
 def _said(text: Said) -> LazyText:
-    said: LazyText = verbatim(text["question"])
+    question: LazyText = verbatim(text["question"])
     if text["options"]:
-        said = Text("{question} {answers}", question=text["question"], answers=listed(text["options"]))
-    return join_lines(said, verbatim(text["text"])) if text["text"] else said
+        question = Text("{question} {answers}", question=text["question"], answers=listed(text["options"]))
+    return join_lines(question, verbatim(text["text"])) if text["text"] else question
 
 
 def saved(poll: PollBase, said: Said, language: str, *, is_new: bool) -> tuple[Block, ...]:
-    """Repeats what was saved. A new translation can be undone."""
+    """Render the confirmation of a saved translation, with an undo button if it is new."""
     blocks: list[Block] = [StatusLine(Text("Saved:"), _in(said, language))]
     if said["options"]:
         blocks.append(Paragraph(Text("Answers: {answers}.", answers=listed(said["options"]))))
@@ -62,6 +66,7 @@ def saved(poll: PollBase, said: Said, language: str, *, is_new: bool) -> tuple[B
 
 
 def taken_away(said: Said, language: str) -> tuple[Block, ...]:
+    """Render the confirmation that one translation was removed."""
     return (StatusLine(Text("Removed:"), _in(said, language)),)
 
 
@@ -70,6 +75,6 @@ def _in(said: Said, language: str) -> LazyText:
 
 
 def removed(poll: PollBase) -> tuple[Block, ...]:
-    """To somebody who edited the question."""
+    """Render the notice that an edit has removed all of a poll's translations."""
     add = make_poll_button(poll, Text("Add translation"), "poll translate")
     return Paragraph(Text("The translations are removed. Please add them again.")), ButtonRow((add,))

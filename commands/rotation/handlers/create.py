@@ -1,4 +1,4 @@
-"""Starts and ends a rotation."""
+"""Creating, ending and resuming a rotation."""
 
 from __future__ import annotations
 
@@ -56,133 +56,151 @@ from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
 MOST_ROTAS = 20
-"""Running rotations of one group."""
+"""The maximum number of active rotations in one group."""
 _BEFORE_MENTION = r"\s+(?:(?:{and}|&)\s+)?(?=<?@)"
 SHOWN = 4
-"""Turns that are shown before anybody is told."""
+"""The number of turns that the preview and the confirmation of a new rotation show."""
 
 
 def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
-    """A window first shows the turns. A typed line starts at once."""
+    """Create a rotation and plan its first turns.
+
+    A submitted form first shows a preview of the turns. A typed command starts the rotation at once.
+
+    Raises:
+        CommandError: The group has too many rotations, or the role already rotates and the caller has not
+            confirmed a second one.
+    """
     tx, group = ctx.tx, ctx.group
-    rota, running = _new(ctx, command), rotations.list_active(tx, group.id)
-    if len(running) >= MOST_ROTAS:
+    rotation, active = _new(ctx, command), rotations.list_active(tx, group.id)
+    if len(active) >= MOST_ROTAS:
         raise CommandError(Text("This group has {most} rotations. End one of them first.", most=MOST_ROTAS))
-    same = next((each for each in running if normalize_name(each.role) == normalize_name(rota.role)), None)
-    if same is not None and not command.sure:
-        text = Text("This role rotates already, {rhythm}.", rhythm=Recurrence(same.rule).words())
+    duplicate = next(
+        (other for other in active if normalize_name(other.role) == normalize_name(rotation.role)), None
+    )
+    if duplicate is not None and not command.sure:
+        text = Text("This role rotates already, {rhythm}.", rhythm=Recurrence(duplicate.rule).words())
         anyway = Text("Start a second one"), "yes"
         raise CommandError(
-            text, faults=(FieldError("sure", text, (anyway,)),), buttons=(views.ends(group.id, same.key),)
+            text,
+            faults=(FieldError("sure", text, (anyway,)),),
+            buttons=(views.ends(group.id, duplicate.key),),
         )
     if ctx.request.source is RequestSource.FORM and not command.sure:
         draft = drafts.save_draft(ctx, get_signature(Create), {**ctx.request.given, "sure": "yes"})
-        rota.seed = _seed(draft)  # A form on a page had no draft yet.
-        rota.id = 0  # A preview is not stored. Queries need an id, and this one matches no turn.
-        return Reply(views.preview(rota.role, _first_turns(ctx, rota), draft))
-    rota.number = short_ids.next_number(tx, group.id, "rota")
-    tx.save(rota)
+        rotation.seed = _seed(draft)  # A web form had no draft until now.
+        rotation.id = 0  # A preview is not stored. Queries need an id, and this one matches no turn.
+        return Reply(views.preview(rotation.role, _first_turns(ctx, rotation), draft))
+    rotation.number = short_ids.next_number(tx, group.id, "rota")
+    tx.save(rotation)
     audit.log_event(
         ctx,
         "rota.created",
-        rota,
+        rotation,
         {
-            "role": rota.role,
-            "rule": rota.rule,
+            "role": rotation.role,
+            "rule": rotation.rule,
             "zone": group.zone,
-            "first": format_timestamp(rota.anchor),
-            "share": rota.share,
-            "pool": [] if rota.people else list(command.pool),
-            "holders": rota.holders,
-            "seed": rota.seed,
-            **({"people": [*rotations.numbers(rota.people)]} if rota.people else {}),
+            "first": format_timestamp(rotation.anchor),
+            "share": rotation.share,
+            "pool": [] if rotation.people else list(command.pool),
+            "holders": rotation.holders,
+            "seed": rotation.seed,
+            **({"people": [*rotations.numbers(rotation.people)]} if rotation.people else {}),
         },
     )
-    update_turns(ctx, rota.id)
-    speaks = not rota.people and bool(groups.list_open_stakeholders(tx, group.id))
-    return Reply(views.started(rota, turns.of_rota(tx, rota.id)[:SHOWN], speaks=speaks))
+    update_turns(ctx, rotation.id)
+    has_stakeholders = not rotation.people and bool(groups.list_open_stakeholders(tx, group.id))
+    return Reply(views.started(rotation, turns.of_rota(tx, rotation.id)[:SHOWN], speaks=has_stakeholders))
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Without stakeholder groups it does not ask how they share. Where there are roles, one can move with the turns."""
+    """Adapt the form for a new rotation to the group and the platform.
+
+    The sharing rule is left out if there are no stakeholder groups. On platforms with a role picker, a
+    field for the platform role takes its place.
+    """
     stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
-    left_out = set() if stakeholders else {"share"}
-    roles: tuple[FormField, ...] = ()
-    if ctx.request.known.picks_roles:  # A window has room for five.
-        left_out.add("share")
-        roles = (FormField("badge roles", BADGE, FieldType.ROLES),)
-    fields = tuple(field for field in form.fields if field.name not in left_out)
-    return replace(form, fields=(*fields, *roles))
+    omitted = set() if stakeholders else {"share"}
+    role_fields: tuple[FormField, ...] = ()
+    if ctx.request.known.picks_roles:  # A modal has room for only five fields.
+        omitted.add("share")
+        role_fields = (FormField("badge roles", BADGE, FieldType.ROLES),)
+    fields = tuple(field for field in form.fields if field.name not in omitted)
+    return replace(form, fields=(*fields, *role_fields))
 
 
 def _new(ctx: CommandContext[UnitOfWork], command: Create) -> Rotation:
-    """The rotation as it would be stored. Raises CommandError."""
-    zone, starts, every = ctx.group.zone, command.starts or ctx.now, command.every
+    """Build an unsaved rotation from the command's arguments, raising `CommandError` if they are invalid."""
+    timezone, starts, recurrence = ctx.group.zone, command.starts or ctx.now, command.every
     if command.starts:
-        every = at_the_hour(every, starts, ctx.now, ctx.locale.zone, zone)
-    anchor = first_time(every, zone, starts, ctx.now)
+        recurrence = at_the_hour(recurrence, starts, ctx.now, ctx.locale.zone, timezone)
+    anchor = first_time(recurrence, timezone, starts, ctx.now)
     if anchor is None:
         raise invalid_argument("every", Text("This date never comes."))
     draft = ctx.request.draft
-    badge, badge_name = platform_role.chosen(ctx, command.badge)
-    pool, people = _pool(ctx, command.pool)
+    role_address, role_name = platform_role.chosen(ctx, command.badge)
+    stakeholder_ids, participants = _pool(ctx, command.pool)
     return Rotation(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
         number=0,
         role=command.role,
-        rule=anchor_recurrence(every, zone, anchor).rule,
+        rule=anchor_recurrence(recurrence, timezone, anchor).rule,
         anchor=anchor,
-        pool=joined(pool),
-        people=joined(people),
+        pool=joined(stakeholder_ids),
+        people=joined(participants),
         share=command.share,
         holders=command.holders,
         created_at=ctx.now,
-        badge=badge,
-        badge_name=badge_name,
+        badge=role_address,
+        badge_name=role_name,
         seed=_seed(draft) if draft else ctx.generate_seed(),
     )
 
 
 def _seed(draft: str) -> str:
-    """What was shown in a window is what starts: the lot is the same."""
+    """Derive the seed from the draft's key, so that the rotation starts in the order that was previewed."""
     return sha256(draft.encode()).hexdigest()[:32]
 
 
 def _pool(ctx: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
-    """The ids of the stakeholder groups that take part, or the numbers of the people who do. Raises CommandError."""
-    stakeholders, people = dict[int, None](), dict[int, None]()
-    for name in (each for typed in names for each in compile_localized(_BEFORE_MENTION).split(typed)):
-        found = _who(ctx, name)
-        if isinstance(found, Member):
-            if not found.votes or found.role is Role.OBSERVER or not found.is_present:
+    """Resolve names to stakeholder group ids and participant numbers. At least one list is empty."""
+    stakeholders, participants = dict[int, None](), dict[int, None]()
+    for name in (part for text in names for part in compile_localized(_BEFORE_MENTION).split(text)):
+        candidate = _who(ctx, name)
+        if isinstance(candidate, Member):
+            if not candidate.votes or candidate.role is Role.OBSERVER or not candidate.is_present:
                 raise invalid_argument(
-                    "pool", Text("{name} cannot vote here, and so takes no turns.", name=found.name)
+                    "pool", Text("{name} cannot vote here, and so takes no turns.", name=candidate.name)
                 )
-            people[found.number] = None
+            participants[candidate.number] = None
         else:
-            stakeholders[found.id] = None
-    if stakeholders and people:
+            stakeholders[candidate.id] = None
+    if stakeholders and participants:
         raise invalid_argument("pool", Text("Name people or stakeholder groups, not both."))
-    return [*stakeholders], [*people]
+    return [*stakeholders], [*participants]
 
 
 def _who(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Member:
-    """A stakeholder group is found by a part of its name, too. So a member of exactly this name comes first."""
+    """Resolve a name to a member or a stakeholder group.
+
+    Stakeholder groups also match on part of their name, so a member takes precedence over a partial match.
+    """
     tx, group = ctx.tx, ctx.group
-    own = f"#{ctx.membership.number}" if normalize_name(name) in ME else name
+    search_name = f"#{ctx.membership.number}" if normalize_name(name) in ME else name
     is_stakeholder = any(
-        each.folded == normalize_name(name) for each in groups.list_open_stakeholders(tx, group.id)
+        candidate.folded == normalize_name(name) for candidate in groups.list_open_stakeholders(tx, group.id)
     )
     rows = (
         ()
         if is_stakeholder
-        else tx.find_named(group.id, own, ctx.request.known.mentions.get(name), member=True)
+        else tx.find_named(group.id, search_name, ctx.request.known.mentions.get(name), member=True)
     )
     if len(rows) > 1:
         raise invalid_argument("pool", several_called(ctx, name, rows))
-    if rows and (seat := memberships.find_member(tx, rows[0].seat_id or 0)) is not None:
-        return seat
+    if rows and (member := memberships.find_member(tx, rows[0].seat_id or 0)) is not None:
+        return member
     if rows or not groups.list_open_stakeholders(tx, group.id):
         raise invalid_argument(
             "pool", Text("{name} is not a member of {group}.", name=name, group=group.name)
@@ -194,70 +212,84 @@ def _who(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Membe
     return stakeholder
 
 
-def _first_turns(ctx: CommandContext[UnitOfWork], rota: Rotation) -> list[views.First]:
-    """The first turns, and who would have them."""
+def _first_turns(ctx: CommandContext[UnitOfWork], rota: Rotation) -> list[views.PreviewTurn]:
+    """Return the start times and holders of the first turns, without storing anything."""
     state, dates = read_state(ctx.tx, rota, ctx.now), [rota.anchor]
     while len(dates) <= SHOWN:
         after = find_next_occurrence(Recurrence(rota.rule), ctx.group.zone, dates[-1], rota.anchor)
         if after is None:
             break
         dates.append(after)
-    ahead = [
+    upcoming = [
         FutureTurn(starts=starts, busy=busy(state.beside(starts, ends))) for starts, ends in pairwise(dates)
     ]
     return [
         (turn.starts, tuple(state.members[holder.number].name for holder in assigned.holders))
-        for turn, assigned in zip(ahead, state.planned(ahead), strict=True)
+        for turn, assigned in zip(upcoming, state.planned(upcoming), strict=True)
     ]
 
 
 def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
-    rota, tx, at = command.rota, ctx.tx, ctx.now
-    must_run(ctx, rota)
-    written = turns.of_rota(tx, rota.id)
+    """End a rotation: cancel its upcoming turns, finish the current one, and notify their holders."""
+    rotation, tx, now = command.rota, ctx.tx, ctx.now
+    must_run(ctx, rotation)
+    all_turns = turns.of_rota(tx, rotation.id)
     answered = {AssigneeStatus.CONFIRMED, AssigneeStatus.DECLINED}.intersection(
-        each.state for turn in written for each in turn.people
+        assignee.state for turn in all_turns for assignee in turn.people
     )
     if ctx.is_undo and answered:
-        raise undo_expired_error(Text("Somebody has answered."), views.ends(rota.group_id, rota.key))
-    seq = audit.log_event(ctx, "rota.ended", rota, reason=command.reason)
-    rota.ended = True
-    for turn in written:
+        raise undo_expired_error(Text("Somebody has answered."), views.ends(rotation.group_id, rotation.key))
+    audit_seq = audit.log_event(ctx, "rota.ended", rotation, reason=command.reason)
+    rotation.ended = True
+    for turn in all_turns:
         if turn.is_ahead:
             cancel_timers(ctx, turn)
-            turns.to_change(tx, turn.id, at).state = TurnStatus.CANCELLED
+            turns.to_change(tx, turn.id, now).state = TurnStatus.CANCELLED
         elif turn.state == TurnStatus.RUNNING:
             outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
-            row = turns.to_change(tx, turn.id, at)
-            row.state, row.ends_at = TurnStatus.OVER, at
+            row = turns.to_change(tx, turn.id, now)
+            row.state, row.ends_at = TurnStatus.OVER, now
             audit.log_event(ctx, "turn.ended", turn, by=None)
-    update_roles(ctx, rota.group_id)
+    update_roles(ctx, rotation.group_id)
     if ctx.is_undo:
         return Reply.of(Text("This rotation has ended."))
-    stopped = [turn for turn in written if turn.is_ahead or turn.state == TurnStatus.RUNNING]
+    stopped = [turn for turn in all_turns if turn.is_ahead or turn.state == TurnStatus.RUNNING]
     asked = {
-        each.participant for turn in stopped if turn.state != TurnStatus.PLANNED for each in turn.holders
+        assignee.participant
+        for turn in stopped
+        if turn.state != TurnStatus.PLANNED
+        for assignee in turn.holders
     }
     change_notices.add_change_notice(
-        ctx, seq, rota.role, notifications.list_person_ids(tx, rota.group_id, asked)
+        ctx, audit_seq, rotation.role, notifications.list_person_ids(tx, rotation.group_id, asked)
     )
     undo = make_undo_buttons(
-        ctx, End, rota=rota.id, seq=seq, turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped]
+        ctx,
+        End,
+        rota=rotation.id,
+        seq=audit_seq,
+        turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped],
     )
-    what = Text("{role}, {rhythm}.", role=verbatim(rota.role), rhythm=Recurrence(rota.rule).words())
-    return Reply(render_ended(Text("This rotation has ended."), what, command.reason, undo))
+    description = Text(
+        "{role}, {rhythm}.", role=verbatim(rotation.role), rhythm=Recurrence(rotation.rule).words()
+    )
+    return Reply(render_ended(Text("This rotation has ended."), description, command.reason, undo))
 
 
 def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    """**Undo**: all have their turns again, with their answers."""
-    tx, rota = ctx.tx, rotations.get_by_id(ctx.tx, before["rota"])
+    """Undo the end of a rotation, restoring its turns with their holders and confirmations.
+
+    Raises:
+        CommandError: A new rotation has been created for the same role in the meantime.
+    """
+    tx, rotation = ctx.tx, rotations.get_by_id(ctx.tx, before["rota"])
     if any(
-        each.created_at > ctx.now - UNDO_PERIOD and each.role == rota.role
-        for each in rotations.list_active(tx, rota.group_id)
+        other.created_at > ctx.now - UNDO_PERIOD and other.role == rotation.role
+        for other in rotations.list_active(tx, rotation.group_id)
     ):
         raise undo_conflict_error()
-    rota.ended = False
-    audit.log_event(ctx, "rota.resumed", rota)
+    rotation.ended = False
+    audit.log_event(ctx, "rota.resumed", rotation)
     for turn_id, state, ends_at in before["turns"]:
         row = turns.to_change(tx, turn_id, ctx.now)
         row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)
@@ -266,13 +298,13 @@ def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
             outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
             continue
         outbox.schedule_job(tx, START_JOB, turn.key, turn.starts_at)
-        asks_at = (
+        offer_at = (
             turn.starts_at - ASKED
             if state == TurnStatus.PLANNED
             else backup_asked(turn.starts_at, ctx.now, turn.zone)
         )
-        outbox.schedule_job(tx, OFFER_JOB, turn.key, max(asks_at, ctx.now))
-    update_turns(ctx, rota.id)
-    update_roles(ctx, rota.group_id)
-    change_notices.retract_change_notice(tx, rota.group_id, before["seq"], ctx.now)
+        outbox.schedule_job(tx, OFFER_JOB, turn.key, max(offer_at, ctx.now))
+    update_turns(ctx, rotation.id)
+    update_roles(ctx, rotation.group_id)
+    change_notices.retract_change_notice(tx, rotation.group_id, before["seq"], ctx.now)
     return Reply.of(Text("The rotation goes on."))

@@ -1,4 +1,4 @@
-"""Draws the order of a rotation in public: first the sources are named, then come their numbers (RFC 3797)."""
+"""Publicly verifiable drawing of a rotation's order (RFC 3797)."""
 
 from __future__ import annotations
 
@@ -26,47 +26,60 @@ from storage.rotation.rotations import Rotation, joined, numbers
 from storage.session import UnitOfWork
 
 MOST_POOL = 100
-"""People in one draw: their list is published."""
+"""The maximum number of members in a draw, whose names are all published."""
 
 
 def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
-    rota, tx = command.rota, ctx.tx
-    must_run(ctx, rota)
+    """Announce the public sources of a draw, or perform it once their numbers are known.
+
+    The announcement fixes the pool and the affiliation limit, so that neither can be chosen to suit the
+    numbers. Both steps are posted in the group's channels.
+    """
+    rotation, tx = command.rota, ctx.tx
+    must_run(ctx, rotation)
     values = read_sources(command.sources)
-    announced = () if rota.draw_values else split_lines(rota.draw_sources)
-    if are_numbers(values, announced, announcing(f"/rota draw {rota.short}")):
-        pool = numbers(rota.draw_pool)
-        if command.per_organisation not in (0, rota.draw_limit):
+    announced = () if rotation.draw_values else split_lines(rotation.draw_sources)
+    if are_numbers(values, announced, announcing(f"/rota draw {rotation.short}")):
+        pool = numbers(rotation.draw_pool)
+        if command.per_organisation not in (0, rotation.draw_limit):
             raise invalid_argument(
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
             )
-        drawn = apply_affiliation_limit(rota, [pool[place - 1] for place in draw_order(values, len(pool))])
-        audit.log_event(ctx, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
-        rota.draw_values, rota.drawn = "\n".join(values), joined(drawn)
-        update_turns(ctx, rota.id)
+        drawn = apply_affiliation_limit(
+            rotation, [pool[position - 1] for position in draw_order(values, len(pool))]
+        )
+        audit.log_event(ctx, "rota.drawn", rotation, {"values": list(values), "order": list(drawn)})
+        rotation.draw_values, rotation.drawn = "\n".join(values), joined(drawn)
+        update_turns(ctx, rotation.id)
     else:
-        pool = tuple(member.number for member in read_state(tx, rota, ctx.now).taking_part)
+        pool = tuple(member.number for member in read_state(tx, rotation, ctx.now).taking_part)
         if not pool:
             raise CommandError(Text("Nobody takes part in this rotation yet."))
         if len(pool) > MOST_POOL:
             raise CommandError(Text("At most {most} people can take part in a draw.", most=MOST_POOL))
-        limit, together = command.per_organisation, _too_many(tx, rota, pool, command.per_organisation)
+        limit, affiliations = (
+            command.per_organisation,
+            _too_many(tx, rotation, pool, command.per_organisation),
+        )
         facts: dict[str, AuditValue] = {"pool": list(pool), "sources": list(values)}
         if limit:
-            facts |= {"per_organisation": limit, "organisations": [[*each] for each in together]}
-        audit.log_event(ctx, "rota.draw_announced", rota, facts)
+            facts |= {
+                "per_organisation": limit,
+                "organisations": [[*affiliated] for affiliated in affiliations],
+            }
+        audit.log_event(ctx, "rota.draw_announced", rotation, facts)
         # The order of an earlier draw applies until this one is complete.
-        rota.draw_pool, rota.draw_sources, rota.draw_values = joined(pool), "\n".join(values), ""
-        rota.draw_limit, rota.draw_together = limit, "\n".join(map(joined, together))
-    for home in groups.list_channel_addresses(tx, rota.group_id):
-        outbox.enqueue_message(tx, DRAW_MESSAGE, rota.key, home, ctx.now)
-    return Reply(render_current_draw(tx, rota))
+        rotation.draw_pool, rotation.draw_sources, rotation.draw_values = joined(pool), "\n".join(values), ""
+        rotation.draw_limit, rotation.draw_together = limit, "\n".join(map(joined, affiliations))
+    for channel in groups.list_channel_addresses(tx, rotation.group_id):
+        outbox.enqueue_message(tx, DRAW_MESSAGE, rotation.key, channel, ctx.now)
+    return Reply(render_current_draw(tx, rotation))
 
 
 def _too_many(tx: UnitOfWork, rota: Rotation, pool: Sequence[int], limit: int) -> list[list[int]]:
-    """The people of each organisation that has more than the limit in the pool. It is fixed with the announcement."""
-    found: defaultdict[str, list[int]] = defaultdict(list)
+    """List the participants of each organisation that has more than `limit` members in the pool."""
+    by_affiliation: defaultdict[str, list[int]] = defaultdict(list)
     for number in pool if limit else ():
-        if (seat := memberships.find_by_number(tx, rota.group_id, number)) and seat.affiliation:
-            found[confusable_skeleton(seat.affiliation)].append(seat.number)
-    return [each for each in found.values() if len(each) > limit]
+        if (member := memberships.find_by_number(tx, rota.group_id, number)) and member.affiliation:
+            by_affiliation[confusable_skeleton(member.affiliation)].append(member.number)
+    return [affiliated for affiliated in by_affiliation.values() if len(affiliated) > limit]

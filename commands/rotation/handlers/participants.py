@@ -1,4 +1,4 @@
-"""Who takes turns: a coordinator chooses somebody, members stay out, leave the group, or join it."""
+"""Changes in who takes turns: overrides, opt-outs, absences and membership changes."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from storage.session import UnitOfWork
 
 
 def _cannot_change(ctx: CommandContext[UnitOfWork], rota: Rotation) -> CommandError:
-    """Everybody can check the order, so its days and its people stay as they began."""
+    """Build the error that a rotation's schedule and pool are fixed, which keeps its order verifiable."""
     text = Text(
         "To change its days or who takes turns, a coordinator ends this rotation and sets up a new one."
     )
@@ -47,24 +47,28 @@ def _cannot_change(ctx: CommandContext[UnitOfWork], rota: Rotation) -> CommandEr
 
 
 def override(ctx: CommandContext[UnitOfWork], command: Override) -> Reply:
-    """A coordinator gives the turn to somebody, or to nobody: then the group does not meet."""
-    turn, tx, at = command.turn, ctx.tx, ctx.now
+    """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
+    turn, tx, now = command.turn, ctx.tx, ctx.now
     may_override(ctx, turn)
     member = find_member(ctx, turn, command.who) if command.who else None
     former = turn.holders if member is None else _replaced_holders(ctx, turn, command.instead)
-    was, now = [each.participant for each in former], member.number if member else 0
-    audit.log_event(ctx, "turn.overridden", turn, {"was": list(was), "now": now}, reason=command.reason)
-    for each in former:
-        turns.release_assignee(tx, each, AssigneeStatus.OVERRIDDEN, at)
+    old_numbers, new_number = [holder.participant for holder in former], member.number if member else 0
+    audit.log_event(
+        ctx, "turn.overridden", turn, {"was": list(old_numbers), "now": new_number}, reason=command.reason
+    )
+    for holder in former:
+        turns.release_assignee(tx, holder, AssigneeStatus.OVERRIDDEN, now)
     if member is not None:
         fix_holders(ctx, turn)
-        turns.assign(tx, turn, member.held, AssigneeStatus.ASKED, at)
+        turns.assign(tx, turn, member.held, AssigneeStatus.ASKED, now)
     else:
         cancel_timers(ctx, turn)
         outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
-        row = turns.to_change(tx, turn.id, at)
+        row = turns.to_change(tx, turn.id, now)
         row.state, row.deputy = TurnStatus.SKIPPED, 0
-    delivery_log.wake_participants(tx, turn.group_id, {*was, now} - {ctx.membership.number}, at)
+    delivery_log.wake_participants(
+        tx, turn.group_id, {*old_numbers, new_number} - {ctx.membership.number}, now
+    )
     if turn.state == TurnStatus.RUNNING:
         update_roles(ctx, turn.group_id)
     update_turns(ctx, turn.rota_id)
@@ -74,31 +78,35 @@ def override(ctx: CommandContext[UnitOfWork], command: Override) -> Reply:
 def _replaced_holders(
     ctx: CommandContext[UnitOfWork], turn: Turn, instead: PersonRef | None
 ) -> list[Assignee]:
-    """Those who lose the turn to the new person. Empty where a place is free."""
+    """List the holders who lose the turn to the new one. It is empty if the turn has a vacancy."""
     if instead is None:
-        wanted = rotations.get_by_id(ctx.tx, turn.rota_id).holders
-        return turn.holders[:1] if len(turn.holders) >= wanted else []
-    seat = memberships.find_member(ctx.tx, instead.seat_id) if instead.seat_id is not None else None
-    holder = turn.holder(seat.number) if seat else None
+        holders_per_turn = rotations.get_by_id(ctx.tx, turn.rota_id).holders
+        return turn.holders[:1] if len(turn.holders) >= holders_per_turn else []
+    member = memberships.find_member(ctx.tx, instead.seat_id) if instead.seat_id is not None else None
+    holder = turn.holder(member.number) if member else None
     if holder is None:
         raise CommandError(Text("{name} does not have this turn.", name=instead.name))
     return [holder]
 
 
 def leave(ctx: CommandContext[UnitOfWork], command: Leave) -> Reply:
-    rota, tx = command.rota, ctx.tx
-    must_run(ctx, rota)
+    """Opt a member out of a rotation, or back in. Only coordinators can do so for someone else.
+
+    Upcoming turns that were assigned to the member pass to the next in the order.
+    """
+    rotation, tx = command.rota, ctx.tx
+    must_run(ctx, rotation)
     is_own = command.who is None or command.who.seat_id == ctx.membership.id
     if not is_own and not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can do this for somebody else."))
-    seat = (
+    membership = (
         ctx.membership
         if is_own or command.who is None
         else memberships.find_member(tx, command.who.seat_id or 0)
     )
-    member = member_of(ctx, rota.id, seat.number if seat else 0)
-    if command.back and not member.out and not takes_part(rota, member):
-        raise _cannot_change(ctx, rota)
+    member = member_of(ctx, rotation.id, membership.number if membership else 0)
+    if command.back and not member.out and not takes_part(rotation, member):
+        raise _cannot_change(ctx, rotation)
     if member.out is not command.back and not is_own:
         raise CommandError(views.takes_part(member.name, back=command.back))
     if member.out is not command.back:
@@ -106,22 +114,25 @@ def leave(ctx: CommandContext[UnitOfWork], command: Leave) -> Reply:
             Text("You take part already.") if command.back else Text("You take no turns in this rotation.")
         )
     kind = "rota.returned" if command.back else "rota.left"
-    seq = audit.log_event(ctx, kind, rota, {"participant": member.number})
+    audit_seq = audit.log_event(ctx, kind, rotation, {"participant": member.number})
     change_notices.add_change_notice(
-        ctx, seq, rota.role, notifications.list_person_ids(tx, rota.group_id, [member.number])
+        ctx, audit_seq, rotation.role, notifications.list_person_ids(tx, rotation.group_id, [member.number])
     )
-    pools.set_opt_out(tx, rota.id, member.number, ctx.now, out=not command.back)
-    for turn in turns.of_rota(tx, rota.id):
+    pools.set_opt_out(tx, rotation.id, member.number, ctx.now, out=not command.back)
+    for turn in turns.of_rota(tx, rotation.id):
         holder = turn.holder(member.number) if turn.state == TurnStatus.GIVEN else None
         if holder is not None:
             turns.release_assignee(tx, holder, AssigneeStatus.GONE, ctx.now)
-    update_turns(ctx, rota.id)
-    return Reply(views.left(rota, None if is_own else member, back=command.back))
+    update_turns(ctx, rotation.id)
+    return Reply(views.left(rotation, None if is_own else member, back=command.back))
 
 
 def member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
-    """The turns ahead of somebody who left go to the next in the order. Coordinators choose who takes over a running
-    one."""
+    """Release a departed member's turns.
+
+    Upcoming turns pass to the next in the order. If a running turn loses its only holder, the coordinators
+    are asked to choose another.
+    """
     for turn in turns.in_state(ctx.tx, ctx.group.id, TurnStatus.RUNNING):
         if holder := turn.holder(event.participant):
             turns.release_assignee(ctx.tx, holder, AssigneeStatus.GONE, ctx.now)
@@ -132,49 +143,60 @@ def member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
 
 
 def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
-    """Plans the turns ahead anew if one of these people has a turn or is a backup, or if a turn lacks somebody. Says
-    who takes over."""
-    tx, changed, passed = ctx.tx, set(event.participants), list[Turn]()
-    for rota in rotations.list_active(tx, ctx.group.id) if changed else ():
-        left = [
-            turn for turn in turns.of_rota(tx, rota.id) if turn.is_ahead or turn.state == TurnStatus.RUNNING
+    """Replan the rotations in which a changed member is a holder or backup, or a turn has a vacancy.
+
+    Returns:
+        A sentence that says who takes over, or None if no assigned turn changes hands.
+    """
+    tx, changed, handed_over = ctx.tx, set(event.participants), list[Turn]()
+    for rotation in rotations.list_active(tx, ctx.group.id) if changed else ():
+        remaining = [
+            turn
+            for turn in turns.of_rota(tx, rotation.id)
+            if turn.is_ahead or turn.state == TurnStatus.RUNNING
         ]
-        theirs = [turn for turn in left if any(map(turn.holder, changed))]
-        for turn in theirs:
+        affected = [turn for turn in remaining if any(map(turn.holder, changed))]
+        for turn in affected:
             note_absences(ctx, turn)
-        if theirs or any(turn.deputy in changed or len(turn.holders) < rota.holders for turn in left):
-            update_turns(ctx, rota.id)
-        assigned = (turns.get_by_id(tx, turn.id) for turn in theirs if turn.state != TurnStatus.PLANNED)
-        passed += (
+        if affected or any(
+            turn.deputy in changed or len(turn.holders) < rotation.holders for turn in remaining
+        ):
+            update_turns(ctx, rotation.id)
+        assigned = (turns.get_by_id(tx, turn.id) for turn in affected if turn.state != TurnStatus.PLANNED)
+        handed_over += (
             turn for turn in assigned if not any(map(turn.holder, changed)) or without_answer(turn, ctx.now)
         )
-    own = ctx.membership_or_none is not None and ctx.membership.number in changed
-    return views.taken_over(passed[0], own=own) if passed else None
+    is_own = ctx.membership_or_none is not None and ctx.membership.number in changed
+    return views.taken_over(handed_over[0], own=is_own) if handed_over else None
 
 
 def note_absences(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """Marks those who have the running turn and are away for more than a day: the backup can take over."""
+    """Mark the holders of a running turn who are away for more than a day, so the backup can take over.
+
+    The check is scheduled again for each start and end of an absence during the turn.
+    """
     if turn.state != TurnStatus.RUNNING:
         return
-    rota = rotations.get_by_id(ctx.tx, turn.rota_id)
+    rotation = rotations.get_by_id(ctx.tx, turn.rota_id)
     for holder in turn.holders:
-        member = pools.member(ctx.tx, rota, ctx.now, holder.participant)
-        away = member.away if member else ()
-        is_away = any(since <= ctx.now < until - DAY for since, until in away)
+        member = pools.member(ctx.tx, rotation, ctx.now, holder.participant)
+        absences = member.away if member else ()
+        is_away = any(since <= ctx.now < until - DAY for since, until in absences)
         if is_away != (holder.state == AssigneeStatus.AWAY):
             state = AssigneeStatus.AWAY if is_away else AssigneeStatus.CONFIRMED
             turns.stand(ctx.tx, holder.id, state, ctx.now)
-        for moment in chain.from_iterable(away):
-            if ctx.now < moment < turn.ends_at:
-                outbox.schedule_job(ctx.tx, OFFER_JOB, turn.key, moment)
+        for boundary in chain.from_iterable(absences):
+            if ctx.now < boundary < turn.ends_at:
+                outbox.schedule_job(ctx.tx, OFFER_JOB, turn.key, boundary)
 
 
 def update_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
-    """People with a running turn as facilitator have the rights of one until it ends."""
+    """Give the holders of running facilitator turns that role until the turn ends, and sync platform roles."""
     running = turns.in_state(ctx.tx, group_id, TurnStatus.RUNNING)
     running = [turn for turn in running if turn.ends_at > ctx.now and turn.role == FACILITATOR]
     pools.give_back(ctx.tx, group_id)
-    for turn in sorted(running, key=lambda turn: turn.ends_at):  # The later end counts.
+    # If a member has two turns, the later end applies.
+    for turn in sorted(running, key=lambda turn: turn.ends_at):
         for holder in turn.holders:
             pools.lend(ctx.tx, group_id, holder.participant, Role.FACILITATOR, turn.ends_at)
     platform_role.hand_on(ctx, group_id)

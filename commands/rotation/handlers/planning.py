@@ -1,7 +1,7 @@
-"""Writes the turns ahead: their dates, who has them, and who is the backup. People are asked when it is time.
+"""Planning of upcoming turns: their dates, holders and backups.
 
-Each change of who can have a turn ends in `update_turns`. A turn that was given stays with those who have it, while
-they can. One that is only planned follows the order.
+Every change in who can take a turn ends in `update_turns`. A turn that is only planned follows the order.
+Once it is assigned, it stays with its holders for as long as they can serve.
 """
 
 from __future__ import annotations
@@ -34,21 +34,24 @@ START_JOB = "rota start"
 FINISH_JOB = "rota finish"
 
 WRITTEN_AHEAD = 6
+"""The number of upcoming turns that are always stored. More are added to cover the notice period."""
 MOST_AHEAD = 60
 
 
 @frozen
 class RotationState:
-    """A rotation with all that its order depends on. `members` are all who could take part, by their number;
-    `elsewhere` are the turns of other rotations."""
+    """A rotation with everything that its order depends on."""
 
     rota: Rotation
     members: dict[int, PoolMember]
+    """Everyone who could take turns, by participant number."""
     turns: list[Turn]
     elsewhere: list[Turn]
+    """The running and upcoming turns of the group's other rotations."""
 
     @property
     def taking_part(self) -> list[PoolMember]:
+        """The members who take part in the rotation and can be reached."""
         return [
             member
             for member in self.members.values()
@@ -57,11 +60,12 @@ class RotationState:
 
     @property
     def ahead(self) -> list[Turn]:
+        """The turns that have not started."""
         return [turn for turn in self.turns if turn.is_ahead]
 
     @property
     def served(self) -> list[PastTurn]:
-        """The turns that somebody had, or has now."""
+        """The running and finished turns that have a holder."""
         begun = (
             turn
             for turn in self.turns
@@ -70,42 +74,51 @@ class RotationState:
         return [PastTurn(turn.starts_at, _holders(turn)) for turn in begun]
 
     def plan(self) -> tuple[Assignment, ...]:
-        """The people for each turn ahead."""
+        """Return the holders and backup for each of `upcoming_turns`."""
         return self.planned([self.known(turn) for turn in self.ahead])
 
     def planned(self, ahead: list[FutureTurn]) -> tuple[Assignment, ...]:
-        rota = self.rota
-        terms = Terms(
-            share=Share(rota.share), holders=rota.holders, seed=rota.seed, drawn=rotations.numbers(rota.drawn)
+        """Return the holders and backup for each of the given turns, which need not be stored."""
+        rotation = self.rota
+        options = Terms(
+            share=Share(rotation.share),
+            holders=rotation.holders,
+            seed=rotation.seed,
+            drawn=rotations.numbers(rotation.drawn),
         )
-        return plan(self.taking_part, terms, self.served, ahead)
+        return plan(self.taking_part, options, self.served, ahead)
 
     def known(self, turn: Turn) -> FutureTurn:
-        then = self.beside(turn.starts_at, turn.ends_at)
+        """Describe a stored turn, and its conflicts with other rotations, for the ordering rules."""
+        overlapping = self.beside(turn.starts_at, turn.ends_at)
         return FutureTurn(
             starts=turn.starts_at,
             holders=_holders(turn),
-            barred=frozenset(each.participant for each in turn.people if not each.has_it),
-            busy=busy(then),
-            backups=frozenset(each.deputy for each in then),
+            barred=frozenset(assignee.participant for assignee in turn.people if not assignee.has_it),
+            busy=busy(overlapping),
+            backups=frozenset(other.deputy for other in overlapping),
             settled=turn.state != TurnStatus.PLANNED,
             deputy=turn.deputy,
         )
 
     def beside(self, starts: datetime, ends: datetime) -> list[Turn]:
-        """The turns of other rotations at that time."""
+        """List the turns of other rotations that overlap a time range."""
         return [turn for turn in self.elsewhere if turn.starts_at < ends and starts < turn.ends_at]
 
 
 def busy(beside: list[Turn]) -> frozenset[int]:
-    return frozenset(each.participant for turn in beside for each in turn.holders)
+    """Return the participant numbers of everyone who holds one of the given turns."""
+    return frozenset(holder.participant for turn in beside for holder in turn.holders)
 
 
 def _holders(turn: Turn) -> tuple[Participant, ...]:
-    return tuple(Participant(each.participant, each.stakeholder_id, each.region) for each in turn.holders)
+    return tuple(
+        Participant(holder.participant, holder.stakeholder_id, holder.region) for holder in turn.holders
+    )
 
 
 def takes_part(rota: Rotation, member: PoolMember) -> bool:
+    """Return whether a member is in the rotation's pool and has not opted out."""
     if rota.people:
         return not member.out and member.number in rotations.numbers(rota.people)
     return not member.out and (not rota.pool or member.stakeholder in rotations.numbers(rota.pool))
@@ -114,29 +127,40 @@ def takes_part(rota: Rotation, member: PoolMember) -> bool:
 def read_state(
     tx: UnitOfWork, rota: Rotation, at: datetime, members: dict[int, PoolMember] | None = None
 ) -> RotationState:
-    """The rotation as it is now; one that is not stored yet has id 0."""
-    elsewhere = [
+    """Load a rotation's turns and members. Pass `members` if they are already loaded.
+
+    A rotation that is not stored yet must have the id 0.
+    """
+    other_turns = [
         turn
         for turn in turns.ending_after(tx, rota.group_id, at)
         if turn.rota_id != rota.id and (turn.is_ahead or turn.state == TurnStatus.RUNNING)
     ]
     members = members or pools.members(tx, rota, at)
-    return RotationState(rota, members, turns.of_rota(tx, rota.id), elsewhere)
+    return RotationState(rota, members, turns.of_rota(tx, rota.id), other_turns)
 
 
 def update_turns(
     ctx: CommandContext[UnitOfWork], rota_id: int, members: dict[int, PoolMember] | None = None
 ) -> None:
-    """Brings the turns ahead up to date. Who does it twice gives the `members`: reading thousands takes long."""
-    rota = rotations.get_by_id(ctx.tx, rota_id)
-    if rota.ended:
+    """Create missing turns, and bring holders and backups in line with the order.
+
+    Members are asked to confirm once a turn is within the notice period. Nothing happens if the rotation has ended.
+
+    Args:
+        ctx: The context of the command or job.
+        rotation_id: The rotation to update.
+        members: The pool, if it is already loaded. Loading it is slow in a large group.
+    """
+    rotation = rotations.get_by_id(ctx.tx, rota_id)
+    if rotation.ended:
         return
-    _write_dates(ctx, rota)
-    state = read_state(ctx.tx, rota, ctx.now, members)
+    _write_dates(ctx, rotation)
+    state = read_state(ctx.tx, rotation, ctx.now, members)
     if _remove_absent(ctx, state):
-        state = read_state(ctx.tx, rota, ctx.now, state.members)
-    for turn, new in zip(state.ahead, state.plan(), strict=True):
-        _assign(ctx, turn, new)
+        state = read_state(ctx.tx, rotation, ctx.now, state.members)
+    for turn, assignment in zip(state.ahead, state.plan(), strict=True):
+        _assign(ctx, turn, assignment)
     for turn in state.turns:
         if turn.state == TurnStatus.RUNNING and without_answer(turn, ctx.now):
             _ask_backup(ctx, state, turn)
@@ -148,68 +172,73 @@ def update_turns(
 
 
 def _write_dates(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
-    """Writes the turns that are missing, each with its timers."""
-    tx, zone, rhythm = ctx.tx, people.get_group(ctx.tx, rota.group_id).zone, Recurrence(rota.rule)
-    written = turns.of_rota(tx, rota.id)
-    ahead = sum(turn.is_ahead for turn in written)
-    starts = written[-1].starts_at if written else None
-    while ahead < MOST_AHEAD and (ahead < WRITTEN_AHEAD or starts is None or starts <= ctx.now + ASKED):
-        starts = _next_time(rhythm, zone, rota.anchor, starts, ctx.now)
-        if starts is None:
+    """Store further upcoming turns as needed, and schedule their jobs."""
+    tx, timezone, recurrence = ctx.tx, people.get_group(ctx.tx, rota.group_id).zone, Recurrence(rota.rule)
+    stored = turns.of_rota(tx, rota.id)
+    upcoming_count = sum(turn.is_ahead for turn in stored)
+    starts_at = stored[-1].starts_at if stored else None
+    while upcoming_count < MOST_AHEAD and (
+        upcoming_count < WRITTEN_AHEAD or starts_at is None or starts_at <= ctx.now + ASKED
+    ):
+        starts_at = _next_time(recurrence, timezone, rota.anchor, starts_at, ctx.now)
+        if starts_at is None:
             return
         key, number = ctx.generate_key(), short_ids.next_number(tx, rota.group_id, "turn")
-        ends_at = find_next_occurrence(rhythm, zone, starts, rota.anchor) or starts + DAY
+        ends_at = find_next_occurrence(recurrence, timezone, starts_at, rota.anchor) or starts_at + DAY
         tx.add(
             TurnRow(
                 key=key,
                 group_id=rota.group_id,
                 rota_id=rota.id,
                 number=number,
-                starts_at=starts,
+                starts_at=starts_at,
                 ends_at=ends_at,
                 changed_at=ctx.now,
             )
         )
-        outbox.schedule_job(tx, START_JOB, key, starts)
-        if starts - ASKED > ctx.now:
-            outbox.schedule_job(tx, OFFER_JOB, key, starts - ASKED)
-        ahead += 1
+        outbox.schedule_job(tx, START_JOB, key, starts_at)
+        if starts_at - ASKED > ctx.now:
+            outbox.schedule_job(tx, OFFER_JOB, key, starts_at - ASKED)
+        upcoming_count += 1
 
 
 def _next_time(
     rhythm: Recurrence, zone: str, anchor: datetime, last: datetime | None, at: datetime
 ) -> datetime | None:
-    """When the turn after the `last` one begins. Those that would have begun while we were down are left out."""
+    """Return the start of the turn after `previous`, skipping any that were missed during downtime."""
     if last is None:
         return anchor if anchor > at else find_next_occurrence(rhythm, zone, at, anchor)
     return find_next_occurrence(rhythm, zone, max(last, at), anchor)
 
 
 def first_time(rhythm: Recurrence, zone: str, starts: datetime, at: datetime) -> datetime | None:
-    """When the first turn of a new rotation begins, after now; None where the rhythm never comes round."""
+    """Return the start of a new rotation's first future turn, or None if the recurrence never occurs."""
     anchor = find_first_occurrence(rhythm, zone, starts)
     return anchor and _next_time(rhythm, zone, anchor, None, at)
 
 
 def cancel_timers(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """Nothing happens before the turn any more: no timer, no question to swap. Its end stays."""
+    """Cancel a turn's offer and start jobs and its swap requests. Its finish job remains."""
     for kind in (START_JOB, OFFER_JOB):
         outbox.cancel_jobs(ctx.tx, kind, turn.key)
     turns.no_swap(ctx.tx, turn.id)
 
 
 def fix_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """The turn stays with those who have it, though they would be asked later."""
+    """Mark a planned turn as assigned ahead of time, so that replanning keeps its holders."""
     if turn.state == TurnStatus.PLANNED:
         turns.to_change(ctx.tx, turn.id, ctx.now).state = TurnStatus.GIVEN
 
 
-# People
+# Holders and backups
 
 
 def _remove_absent(ctx: CommandContext[UnitOfWork], state: RotationState) -> bool:
-    """Takes turns from those who cannot any more: out of the group, or away or unreachable and unconfirmed."""
-    absent = [
+    """Release unavailable holders from assigned turns, and return whether there were any.
+
+    A holder is unavailable if they have left the pool, or have not confirmed and are away or unreachable.
+    """
+    unavailable = [
         holder
         for turn in state.ahead
         if turn.state == TurnStatus.GIVEN
@@ -220,56 +249,59 @@ def _remove_absent(ctx: CommandContext[UnitOfWork], state: RotationState) -> boo
             and (member.away_until(turn.starts_at) or not member.is_reachable)
         )
     ]
-    for holder in absent:
+    for holder in unavailable:
         turns.release_assignee(ctx.tx, holder, AssigneeStatus.GONE, ctx.now)
-    return bool(absent)
+    return bool(unavailable)
 
 
 def _assign(ctx: CommandContext[UnitOfWork], turn: Turn, new: Assignment) -> None:
-    """Writes who has the turn and who is the backup. They are asked when it is time, and keep it from then on."""
-    tx, at, is_planned = ctx.tx, ctx.now, turn.state == TurnStatus.PLANNED
-    is_asked = not is_planned or turn.starts_at - ASKED <= at < turn.ends_at
-    before, now = [each.participant for each in turn.holders], [holder.number for holder in new.holders]
-    if is_planned and before != now:
+    """Store a turn's holders and backup. Within the notice period, also assign the turn and notify them."""
+    tx, now, is_planned = ctx.tx, ctx.now, turn.state == TurnStatus.PLANNED
+    is_offered = not is_planned or turn.starts_at - ASKED <= now < turn.ends_at
+    old_numbers, new_numbers = (
+        [holder.participant for holder in turn.holders],
+        [holder.number for holder in new.holders],
+    )
+    if is_planned and old_numbers != new_numbers:
         turns.no_swap(tx, turn.id)
-    if is_planned and (is_asked or before != now):
+    if is_planned and (is_offered or old_numbers != new_numbers):
         turns.unplan(tx, turn.id)
-        before = []
-    added = [holder for holder in new.holders if holder.number not in before]
+        old_numbers = []
+    added = [holder for holder in new.holders if holder.number not in old_numbers]
     for holder in added:
-        turns.assign(tx, turn, holder, AssigneeStatus.ASKED, at)
+        turns.assign(tx, turn, holder, AssigneeStatus.ASKED, now)
     if turn.deputy != new.deputy:
-        turns.to_change(tx, turn.id, at).deputy = new.deputy
-    if not is_asked:
+        turns.to_change(tx, turn.id, now).deputy = new.deputy
+    if not is_offered:
         return
-    to_tell = [holder.number for holder in added]
+    to_notify = [holder.number for holder in added]
     if is_planned:
-        turns.to_change(tx, turn.id, at).state = TurnStatus.GIVEN
-    if is_planned or to_tell:
+        turns.to_change(tx, turn.id, now).state = TurnStatus.GIVEN
+    if is_planned or to_notify:
         facts: dict[str, AuditValue] = {
             "starts": audit_chain.format_timestamp(turn.starts_at),
-            "holders": list(now),
+            "holders": list(new_numbers),
         }
         audit.log_event(ctx, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
-        outbox.schedule_job(tx, OFFER_JOB, turn.key, backup_asked(turn.starts_at, at, turn.zone))
-    elif new.deputy and without_answer(turn, at):
-        to_tell = [new.deputy]
-    delivery_log.wake_participants(tx, turn.group_id, (*to_tell, *now), at)
-    if not now:
+        outbox.schedule_job(tx, OFFER_JOB, turn.key, backup_asked(turn.starts_at, now, turn.zone))
+    elif new.deputy and without_answer(turn, now):
+        to_notify = [new.deputy]
+    delivery_log.wake_participants(tx, turn.group_id, (*to_notify, *new_numbers), now)
+    if not new_numbers:
         tell_coordinators(ctx, turn)
 
 
 def _ask_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> None:
-    """The person with the running turn is away. If the backup is, too, or said no, the next in the order is asked."""
-    deputy = _choose_backup(ctx, state, turn)
-    delivery_log.wake_participants(ctx.tx, turn.group_id, [deputy], ctx.now, urgent=True)
-    if not deputy:
+    """Ask the backup to take over a running turn, or tell the coordinators if there is none."""
+    backup = _choose_backup(ctx, state, turn)
+    delivery_log.wake_participants(ctx.tx, turn.group_id, [backup], ctx.now, urgent=True)
+    if not backup:
         tell_coordinators(ctx, turn)
 
 
 def _choose_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> int:
-    """The backup of a running turn, another one where the first cannot; 0 for nobody."""
-    (new,) = state.planned([replace(state.known(turn), starts=ctx.now)])
-    if new.deputy != turn.deputy:
-        turns.to_change(ctx.tx, turn.id, ctx.now).deputy = new.deputy
-    return new.deputy
+    """Store and return a running turn's backup, replacing one who cannot serve. 0 means nobody."""
+    (assignment,) = state.planned([replace(state.known(turn), starts=ctx.now)])
+    if assignment.deputy != turn.deputy:
+        turns.to_change(ctx.tx, turn.id, ctx.now).deputy = assignment.deputy
+    return assignment.deputy

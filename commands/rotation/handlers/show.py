@@ -1,4 +1,4 @@
-"""Shows who facilitates, and why."""
+"""Showing who holds the next turns, and explaining the order."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
 SHOWN = 6
-"""Turns to come that are shown."""
+"""The number of upcoming turns that the explanation of the order lists."""
 
 
 def _now_and_next(tx: UnitOfWork, rota: Rotation) -> list[Turn]:
@@ -29,31 +29,35 @@ def _now_and_next(tx: UnitOfWork, rota: Rotation) -> list[Turn]:
 
 
 def show_next(ctx: CommandContext[UnitOfWork], command: Next) -> Reply:
-    running = [command.rota] if command.rota else rotations.list_active(ctx.tx, ctx.group.id)
-    coordinates = ctx.membership_or_none is not None and ctx.membership.acts_as is Role.COORDINATOR
-    if not running:
-        return Reply(views.no_rotation(ctx.group.id, coordinates=coordinates))
-    if ctx.is_page and len(running) == 1:
-        return Reply(show(ctx, Show(rota=running[0])).blocks)
+    """Show the current and next holders of one rotation, or of all active ones.
+
+    On the web, a single rotation is shown with the explanation of its order instead.
+    """
+    active = [command.rota] if command.rota else rotations.list_active(ctx.tx, ctx.group.id)
+    is_coordinator = ctx.membership_or_none is not None and ctx.membership.acts_as is Role.COORDINATOR
+    if not active:
+        return Reply(views.no_rotation(ctx.group.id, coordinates=is_coordinator))
+    if ctx.is_page and len(active) == 1:
+        return Reply(show(ctx, Show(rota=active[0])).blocks)
     blocks: list[Block] = []
-    for rota in running:
-        coming = _now_and_next(ctx.tx, rota)[: views.NEXT]
-        own = (
+    for rotation in active:
+        remaining = _now_and_next(ctx.tx, rotation)[: views.NEXT]
+        own_turns = (
             turn
-            for turn in coming
+            for turn in remaining
             if turn.is_ahead and ctx.membership_or_none and turn.holder(ctx.membership.number)
         )
-        turn = next(own, None)
+        turn = next(own_turns, None)
         holder = turn.holder(ctx.membership.number) if turn else None
         is_asked = holder is not None and holder.state == AssigneeStatus.ASKED
         blocks += views.rotation(
-            rota, coming, _out(ctx, rota), turn, is_asked=is_asked, coordinates=coordinates
+            rotation, remaining, _out(ctx, rotation), turn, is_asked=is_asked, coordinates=is_coordinator
         )
     return Reply(tuple(blocks))
 
 
 def _out(ctx: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:
-    """Whether the reader stays out of it; None for somebody who could not take part."""
+    """Return whether the caller has opted out, or None if they could not take part anyway."""
     if ctx.membership_or_none is None or rota.ended:
         return None
     member = pools.member(ctx.tx, rota, ctx.now, ctx.membership.number)
@@ -61,46 +65,52 @@ def _out(ctx: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
-    """The order, and the turns of each stakeholder group; of one turn also how it came to those who have it."""
-    tx, wanted = ctx.tx, command.rota
-    if wanted is None:
-        running = rotations.list_active(tx, ctx.group.id)
-        if len(running) != 1:
+    """Explain a rotation's order with each stakeholder group's turns so far.
+
+    For a single turn, also explain how its holders were chosen.
+    """
+    tx, target = ctx.tx, command.rota
+    if target is None:
+        active = rotations.list_active(tx, ctx.group.id)
+        if len(active) != 1:
             return show_next(ctx, Next())
-        (wanted,) = running
-    turn = wanted if isinstance(wanted, Turn) else None
+        (target,) = active
+    turn = target if isinstance(target, Turn) else None
     state = read_state(
-        tx, rotations.get_by_id(tx, wanted.rota_id) if isinstance(wanted, Turn) else wanted, ctx.now
+        tx, rotations.get_by_id(tx, target.rota_id) if isinstance(target, Turn) else target, ctx.now
     )
-    own = None
+    own_turn = None
     if ctx.membership_or_none is not None:
-        own = next((each for each in state.ahead if passes_guard(may_swap, ctx, each)), None)
-    came_to = views.why_these_holders(turn, "" if ctx.is_outside else _reason(tx, turn)) if turn else None
+        own_turn = next(
+            (candidate for candidate in state.ahead if passes_guard(may_swap, ctx, candidate)), None
+        )
+    explanation = views.why_these_holders(turn, "" if ctx.is_outside else _reason(tx, turn)) if turn else None
     blocks = views.order(
-        state.rota, state.ahead[:SHOWN], _turns_had(ctx, state), came_to, own, is_page=ctx.is_page
+        state.rota, state.ahead[:SHOWN], _turns_had(ctx, state), explanation, own_turn, is_page=ctx.is_page
     )
-    begun = (each for each in _now_and_next(tx, state.rota) if each.state == TurnStatus.RUNNING)
+    begun = (
+        candidate for candidate in _now_and_next(tx, state.rota) if candidate.state == TurnStatus.RUNNING
+    )
     if not ctx.is_page:
         return Reply(blocks)
-    if (about := turn or next(begun, None)) is not None:
-        top = views.turn_entry(about)
-        blocks = Heading(top.title), Paragraph(top.text), *blocks
+    if (featured := turn or next(begun, None)) is not None:
+        header = views.turn_entry(featured)
+        blocks = Heading(header.title), Paragraph(header.text), *blocks
     return Reply(blocks, entry=views.turn_entry(turn) if turn else views.rota_entry(state.rota))
 
 
 def _reason(tx: UnitOfWork, turn: Turn) -> str:
-    """Why a coordinator chose somebody, the last time. It may tell of somebody's health: not for the public."""
+    """Return the reason for the latest override, or "". It may concern someone's health, so is never public."""
     entry = audit.latest_of_kind(tx, turn.group_id, turn.short, "turn.overridden")
     return (audit.find_personal_value(tx, turn.group_id, entry.seq, "reason") or "") if entry else ""
 
 
 def _turns_had(ctx: CommandContext[UnitOfWork], state: RotationState) -> list[tuple[str, int]]:
-    """The turns that each stakeholder group has had or has, in the order of the group; also of those that take part
-    and have had none."""
-    count = Counter(holder.stakeholder for slot in state.served for holder in slot.holders)
-    taking_part = {member.stakeholder for member in state.taking_part}
+    """Return the name and number of turns of each stakeholder group that takes part or has served."""
+    counts = Counter(holder.stakeholder for turn in state.served for holder in turn.holders)
+    active_ids = {member.stakeholder for member in state.taking_part}
     return [
-        (each.name, count[each.id])
-        for each in groups.list_stakeholders(ctx.tx, ctx.group.id)
-        if each.id in taking_part or count[each.id]
+        (stakeholder.name, counts[stakeholder.id])
+        for stakeholder in groups.list_stakeholders(ctx.tx, ctx.group.id)
+        if stakeholder.id in active_ids or counts[stakeholder.id]
     ]

@@ -1,1 +1,1 @@
-"""The rules of rotations, from values to values."""
+"""Pure rules for rotations: the order, confirmations, draws and role names."""

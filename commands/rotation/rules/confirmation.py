@@ -1,4 +1,4 @@
-"""What people are asked about a turn, and on which days."""
+"""Rules for when members are asked to confirm a turn, and what they are asked."""
 
 from __future__ import annotations
 
@@ -10,12 +10,15 @@ from bot.dates.timezones import get_timezone, get_weekend_days, local_to_utc
 from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
 
 ASKED: Final = timedelta(days=7)
-"""How long before a turn the next one in the order is asked."""
+"""How long before a turn its holders are asked to confirm."""
 DAY: Final = timedelta(days=1)
 
 
 def day_before(starts: datetime, days: int, zone: str) -> datetime:
-    """The beginning of the day so many days before a turn. Instead of a weekend it is the last working day."""
+    """Return the start of the local day `days` days before a turn, in UTC.
+
+    If that day falls on a weekend, the last working day before it is used.
+    """
     day = starts.astimezone(get_timezone(zone)).date() - days * DAY
     while day.weekday() in get_weekend_days(zone):
         day -= DAY
@@ -23,50 +26,61 @@ def day_before(starts: datetime, days: int, zone: str) -> datetime:
 
 
 def last_day(turn: Turn) -> datetime:
-    """Noon of the last day of a turn: the day before the next one begins, unless that is on the same day."""
-    begins, over = (at.astimezone(get_timezone(turn.zone)).date() for at in (turn.starts_at, turn.ends_at))
-    return local_to_utc(datetime.combine(max(begins, over - DAY), time(12)), turn.zone)
+    """Return local noon on a turn's last day: the day before it ends, or its first day if that is later."""
+    start_date, end_date = (
+        boundary.astimezone(get_timezone(turn.zone)).date() for boundary in (turn.starts_at, turn.ends_at)
+    )
+    return local_to_utc(datetime.combine(max(start_date, end_date - DAY), time(12)), turn.zone)
 
 
 def backup_asked(starts: datetime, asked_at: datetime, zone: str) -> datetime:
-    """When the backup is asked, if there is no answer: two days before the turn. But who was asked late has a day to
-    answer, and nobody is asked at a weekend."""
-    at = max(day_before(starts, 2, zone), asked_at + DAY)
-    while at.astimezone(get_timezone(zone)).weekday() in get_weekend_days(zone):
-        at += DAY
-    return at
+    """Return when the backup is asked if the holder has not answered.
+
+    This is two days before the turn, but at least a day after the holder was asked, and never at a weekend.
+    """
+    request_at = max(day_before(starts, 2, zone), asked_at + DAY)
+    while request_at.astimezone(get_timezone(zone)).weekday() in get_weekend_days(zone):
+        request_at += DAY
+    return request_at
 
 
 def without_answer(turn: Turn, at: datetime) -> list[Assignee]:
-    """Whose turn the backup can take over: they did not answer in time, or are away while it runs."""
+    """List the holders whom the backup may replace: those who did not answer in time, or are away mid-turn."""
     if turn.state == TurnStatus.RUNNING:
-        return [each for each in turn.holders if each.state == AssigneeStatus.AWAY]
-    waiting = (each for each in turn.holders if each.state == AssigneeStatus.ASKED)
-    return [each for each in waiting if at >= backup_asked(turn.starts_at, each.since, turn.zone)]
+        return [holder for holder in turn.holders if holder.state == AssigneeStatus.AWAY]
+    unconfirmed = (holder for holder in turn.holders if holder.state == AssigneeStatus.ASKED)
+    return [holder for holder in unconfirmed if at >= backup_asked(turn.starts_at, holder.since, turn.zone)]
 
 
 class Question(Enum):
-    """What somebody is asked about a turn."""
+    """What a member can accept or decline about a turn."""
 
     SWAP = "swap"
+    """Another member has proposed a swap."""
     OWN = "own"
+    """The turn is the member's own."""
     BACK = "back"
-    """They said no, and nobody else has said yes since: they may have it back."""
+    """The member declined, and can take the turn back because nobody else has confirmed it."""
     BACKUP = "backup"
+    """The member is the backup, and a holder has not answered or is away."""
 
 
 def question(turn: Turn, participant: int, at: datetime) -> Question | None:
-    """What this participant can say yes or no to now."""
+    """Return what a participant can currently accept or decline about a turn, if anything."""
     if turn.state == TurnStatus.RUNNING and at < turn.ends_at:
         return Question.BACKUP if turn.deputy == participant and without_answer(turn, at) else None
     if not turn.is_ahead or at >= turn.starts_at:
         return None
     if turn.swap_with == participant:
         return Question.SWAP
-    place = turn.place(participant)
-    if place is not None and place.has_it:
+    assignment = turn.place(participant)
+    if assignment is not None and assignment.has_it:
         return Question.OWN
     if turn.deputy == participant and without_answer(turn, at):
         return Question.BACKUP
-    answered = any(each.state == AssigneeStatus.CONFIRMED for each in turn.holders)
-    return Question.BACK if place and place.state == AssigneeStatus.DECLINED and not answered else None
+    is_confirmed = any(holder.state == AssigneeStatus.CONFIRMED for holder in turn.holders)
+    return (
+        Question.BACK
+        if assignment and assignment.state == AssigneeStatus.DECLINED and not is_confirmed
+        else None
+    )

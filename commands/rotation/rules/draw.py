@@ -1,4 +1,4 @@
-"""Module."""
+"""Rules for the public draw of a rotation's order."""
 
 from __future__ import annotations
 
@@ -8,12 +8,13 @@ from storage.rotation.rotations import Rotation, numbers
 
 
 def apply_affiliation_limit(rota: Rotation, drawn: Sequence[int]) -> list[int]:
-    """Who is one too many of an organisation comes after all others (RFC 8713, section 4.17)."""
-    late: set[int] = set()
-    for together in map(numbers, split_lines(rota.draw_together)):
-        late.update([number for number in drawn if number in together][rota.draw_limit :])
-    return sorted(drawn, key=lambda number: number in late)
+    """Move participants who exceed their organisation's limit to the end (RFC 8713, section 4.17)."""
+    over_limit: set[int] = set()
+    for affiliated in map(numbers, split_lines(rota.draw_together)):
+        over_limit.update([number for number in drawn if number in affiliated][rota.draw_limit :])
+    return sorted(drawn, key=lambda number: number in over_limit)
 
 
 def split_lines(stored: str) -> tuple[str, ...]:
+    """Split a stored list of a draw's sources, values or affiliations. An empty string has no lines."""
     return tuple(stored.split("\n")) if stored else ()

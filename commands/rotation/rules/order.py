@@ -1,12 +1,14 @@
-"""Whose turn it is. The order is fair by construction:
+"""The fair order of turns.
 
-1. The stakeholder group that has had the fewest turns for its share is next, but none has two turns in a row while
-   another can.
-2. Inside it the region with the fewest, and inside that the person; then the one whose last turn is the longest ago.
-3. What is equal in all of that is decided by lot: by the seed of the rotation, or by a draw (RFC 3797).
+1. The stakeholder group with the fewest turns for its share is next, but no group has two turns in a row
+while another can serve.
+2. Within that group, the region with the fewest turns is next, and within it the member with the fewest.
+Between equals, the one whose last turn was longest ago is chosen.
+3. Remaining ties are broken by lot: by a public draw (RFC 3797), or else by the rotation's seed.
 
-New people begin level with the one who had served least. People who are away cannot serve. People who have another role
-at that time serve only if nobody else can."""
+Newcomers start level with whoever has served least. Absent members cannot serve. Members who have another
+role at the same time serve only if nobody else can.
+"""
 
 from __future__ import annotations
 
@@ -23,36 +25,38 @@ from typing import Any, NamedTuple, TypeVar
 from bot.frozen import frozen
 from storage.rotation.pools import Participant, PoolMember
 
-K = TypeVar("K")
+Candidate = TypeVar("Candidate")
 Key = TypeVar("Key", bound=Hashable)
 Served = tuple[datetime, Participant]
-"""When a turn began, and one who had it."""
+"""The start of a turn, and one of its holders."""
 Able = Mapping[int, frozenset[int]]
-"""The numbers of those who can serve, by stakeholder group. Groups without any are left out."""
+"""The participants who can serve, by stakeholder group. Groups without any are left out."""
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
 
 class Share(StrEnum):
-    """What a fair share of the turns is."""
+    """How turns are divided between stakeholder groups."""
 
     EQUAL = "equal"
-    """As many turns for each stakeholder group."""
+    """Every stakeholder group has the same number of turns."""
     MEMBERS = "members"
-    """By the number of people whom each stakeholder group has in the rotation."""
+    """Turns are proportional to each stakeholder group's number of members in the rotation."""
 
 
 @frozen(kw_only=True)
 class Terms:
-    """The rules of one rotation. `seed` breaks ties, unless there was a draw (`drawn`: participants in its order)."""
+    """The settings of a rotation that determine its order."""
 
     share: Share = Share.EQUAL
     holders: int = 1
     seed: str = ""
+    """The seed that breaks the ties that a public draw does not."""
     drawn: tuple[int, ...] = ()
+    """Participant numbers in the order of a public draw. Empty if there was none."""
 
 
 class PastTurn(NamedTuple):
-    """A turn with those who have it."""
+    """A turn whose holders are known, and which counts towards their share."""
 
     starts: datetime
     holders: tuple[Participant, ...]
@@ -60,44 +64,58 @@ class PastTurn(NamedTuple):
 
 @frozen(kw_only=True)
 class FutureTurn:
-    """A turn that has not begun. `barred` were asked before and do not have it any more. `busy` have another role then,
-    `backups` are the backup for one. A `settled` turn stays with its `holders`; missing ones are added."""
+    """A turn to be planned, with the constraints on who can take it."""
 
     starts: datetime
     holders: tuple[Participant, ...] = ()
     barred: frozenset[int] = frozenset()
+    """Participants who were asked before, and no longer hold the turn."""
     busy: frozenset[int] = frozenset()
+    """Participants who hold an overlapping turn in another rotation."""
     backups: frozenset[int] = frozenset()
+    """Participants who are the backup for an overlapping turn in another rotation."""
     settled: bool = False
+    """Whether `holders` are kept, so that only vacancies are filled."""
     deputy: int = 0
+    """The participant number of the current backup, or 0."""
 
 
 class Assignment(NamedTuple):
-    """Who has the turn; `deputy` is 0 where nobody could be the backup."""
+    """The holders and the backup that the order gives a turn."""
 
     holders: tuple[Participant, ...]
     deputy: int
+    """A participant number, or 0 if nobody can be the backup."""
 
 
 def plan(
     people: Iterable[PoolMember], terms: Terms, before: Sequence[PastTurn], ahead: Sequence[FutureTurn]
 ) -> tuple[Assignment, ...]:
-    """Gives every turn ahead to somebody, the first one first. The same values give the same plan. `before` are the
-    turns that somebody had, and `ahead` those to come, each in their order."""
-    order, slots, assigned = _Order(people, terms), list(before), list[Assignment]()
-    for place, turn in enumerate(ahead, 1):
-        later = ahead[place:]
-        fixed = [PastTurn(each.starts, each.holders) for each in later if each.settled]
-        around = _Around(
-            served=[(starts, holder) for starts, holders in (*slots, *fixed) for holder in holders],
-            before=_groups(slots[-1].holders) if slots else frozenset(),
+    """Choose the holders and the backup for each upcoming turn. The result is deterministic.
+
+    Args:
+        members: Everyone who takes part in the rotation.
+        options: The rotation's settings.
+        past: The turns that have been served, earliest first.
+        upcoming: The turns to plan, earliest first.
+
+    Returns:
+        One assignment for each upcoming turn. It has too few holders if too few members are available.
+    """
+    order, history, assignments = _Order(people, terms), list(before), list[Assignment]()
+    for position, turn in enumerate(ahead, 1):
+        later = ahead[position:]
+        fixed = [PastTurn(other.starts, other.holders) for other in later if other.settled]
+        context = _Around(
+            served=[(starts_at, holder) for starts_at, holders in (*history, *fixed) for holder in holders],
+            before=_groups(history[-1].holders) if history else frozenset(),
             after=_groups(later[0].holders) if later and later[0].settled else frozenset(),
-            busy=[each.busy for each in later],
+            busy=[other.busy for other in later],
         )
-        assigned.append(order.assign(turn, around))
-        if holders := assigned[-1].holders:
-            slots.append(PastTurn(turn.starts, holders))
-    return tuple(assigned)
+        assignments.append(order.assign(turn, context))
+        if holders := assignments[-1].holders:
+            history.append(PastTurn(turn.starts, holders))
+    return tuple(assignments)
 
 
 def _groups(holders: Iterable[Participant]) -> frozenset[int]:
@@ -106,66 +124,75 @@ def _groups(holders: Iterable[Participant]) -> frozenset[int]:
 
 @frozen(kw_only=True)
 class _Around:
-    """What is known around a turn: all the others that are settled, the stakeholder groups of those next to it, and who
-    has another role at each of the later ones."""
+    """What is known about the other turns when one turn is planned."""
 
     served: list[Served]
+    """The holders of all earlier turns, and of the later turns that are already assigned."""
     before: frozenset[int]
+    """The stakeholder groups that hold the previous turn."""
     after: frozenset[int]
+    """The stakeholder groups that hold the next turn, if it is already assigned."""
     busy: list[frozenset[int]]
+    """For each later turn, the participants who have another role then."""
 
 
 class _Pool:
-    """The people of a stakeholder group, or of one region in it."""
+    """The members of a stakeholder group, or of one region within it."""
 
     def __init__(self, members: Iterable[PoolMember]) -> None:
-        self.joined = {each.number: each.since for each in members}
+        self.joined = {member.number: member.since for member in members}
         self.numbers = frozenset(self.joined)
         self.since = min(self.joined.values())
 
 
 class _Order:
-    """Those who take part, by stakeholder group. They may be thousands, so a turn only handles sets of numbers."""
+    """The chooser of holders and backups.
+
+    A rotation may have thousands of members, so each turn is planned with sets of participant numbers.
+    """
 
     def __init__(self, people: Iterable[PoolMember], terms: Terms) -> None:
         self._terms = terms
         self._absent: list[PoolMember] = []
-        members = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
-        for person in people:
-            members[person.stakeholder][person.region].append(person)
-            if person.away:
-                self._absent.append(person)
-        self._groups = {group: _Pool(chain(*regions.values())) for group, regions in members.items()}
+        by_group = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
+        for member in people:
+            by_group[member.stakeholder][member.region].append(member)
+            if member.away:
+                self._absent.append(member)
+        self._groups = {group: _Pool(chain(*regions.values())) for group, regions in by_group.items()}
         self._regions = {
-            group: {region: _Pool(theirs) for region, theirs in regions.items()}
-            for group, regions in members.items()
+            group: {region: _Pool(in_region) for region, in_region in regions.items()}
+            for group, regions in by_group.items()
         }
         self._by_lot: dict[_Pool, list[int]] = {}
 
     def assign(self, turn: FutureTurn, around: _Around) -> Assignment:
+        """Fill a turn's vacancies, and choose its backup."""
         holders = list(turn.holders) if turn.settled else []
         while len(holders) < self._terms.holders:
-            able = self._able(turn, holders)
-            person = self._next(turn.starts, able, turn.busy, around, holders)
-            if person is None:
+            available = self._able(turn, holders)
+            next_holder = self._next(turn.starts, available, turn.busy, around, holders)
+            if next_holder is None:
                 break
-            holders.append(person)
+            holders.append(next_holder)
         return Assignment(tuple(holders), self._deputy(turn, around, holders) if holders else 0)
 
     def _deputy(self, turn: FutureTurn, around: _Around, holders: Sequence[Participant]) -> int:
-        """Of another stakeholder group than the holders, if several take part. The backup who was named stays, while
-        they can serve."""
-        able = self._able(turn, holders, without=_groups(holders) if len(self._groups) > 1 else ())
-        if turn.settled and any(turn.deputy in people for people in able.values()):
+        """Choose a backup from a stakeholder group other than the holders', if several take part.
+
+        An assigned turn keeps its backup for as long as they can serve.
+        """
+        available = self._able(turn, holders, without=_groups(holders) if len(self._groups) > 1 else ())
+        if turn.settled and any(turn.deputy in numbers for numbers in available.values()):
             return turn.deputy
-        person = self._next(turn.starts, able, turn.busy | turn.backups, around, holders)
-        return person.number if person else 0
+        backup = self._next(turn.starts, available, turn.busy | turn.backups, around, holders)
+        return backup.number if backup else 0
 
     def _able(self, turn: FutureTurn, beside: Sequence[Participant], without: Collection[int] = ()) -> Able:
-        """People who can have the turn besides its holders."""
-        away = {each.number for each in self._absent if each.away_until(turn.starts)}
-        asked = {group: pool.numbers for group, pool in self._groups.items() if group not in without}
-        return _without(asked, turn.barred | away | {holder.number for holder in beside})
+        """Return the members who can take the turn, apart from those already chosen."""
+        away = {member.number for member in self._absent if member.away_until(turn.starts)}
+        candidates = {group: pool.numbers for group, pool in self._groups.items() if group not in without}
+        return _without(candidates, turn.barred | away | {holder.number for holder in beside})
 
     def _next(
         self,
@@ -175,77 +202,87 @@ class _Order:
         around: _Around,
         beside: Sequence[Participant],
     ) -> Participant | None:
-        """The first in the order of those who can. Busy people are taken only if nobody else can."""
+        """Return the first available member in the order. Busy members are chosen only as a last resort."""
         able = _without(able, busy) or able
         if not able:
             return None
         served = [*around.served, *((starts, holder) for holder in beside)]
         group = self._group(able, around, _groups(beside), served)
-        own = [(at, holder) for at, holder in served if holder.stakeholder == group]
-        region = self._region(group, able[group], own)
-        return Participant(self._person(group, region, able[group], own), group, region)
+        served_by_group = [(served_at, holder) for served_at, holder in served if holder.stakeholder == group]
+        region = self._region(group, able[group], served_by_group)
+        return Participant(self._person(group, region, able[group], served_by_group), group, region)
 
     def _group(self, able: Able, around: _Around, taken: frozenset[int], served: list[Served]) -> int:
         pools = self._groups
         weights = {group: len(pool.numbers) for group, pool in pools.items()}
-        level = levels(
+        load_by_key = levels(
             {group: pool.since for group, pool in pools.items()},
-            [(at, holder.stakeholder) for at, holder in served],
+            [(served_at, holder.stakeholder) for served_at, holder in served],
             weights if self._terms.share is Share.MEMBERS else {},
         )
-        # From what is asked of the order down to what may have to be given up where few can.
-        ways = taken | around.before | around.after, taken | around.before, taken, frozenset[int]()
-        free: Sequence[int] = next(
-            left for avoided in ways if (left := [group for group in able if group not in avoided])
+        # Avoid the groups of this turn and its neighbours, and relax that step by step if too few groups are
+        # available.
+        avoid_options = taken | around.before | around.after, taken | around.before, taken, frozenset[int]()
+        candidates: Sequence[int] = next(
+            remaining
+            for avoided in avoid_options
+            if (remaining := [group for group in able if group not in avoided])
         )
-        free = _least(free, lambda group: level[group][0])
-        free = _least(free, lambda group: _next_chance_lost(able[group], around.busy))
+        candidates = _least(candidates, lambda group: load_by_key[group][0])
+        candidates = _least(candidates, lambda group: _next_chance_lost(able[group], around.busy))
         return _first(
-            free, level.__getitem__, lambda group: self._lot(f"stakeholder {group}", pools[group].numbers)
+            candidates,
+            load_by_key.__getitem__,
+            lambda group: self._lot(f"stakeholder {group}", pools[group].numbers),
         )
 
     def _region(self, group: int, able: frozenset[int], served: list[Served]) -> str:
-        """The region whose turn it is in a stakeholder group."""
         pools = self._regions[group]
-        free = [region for region, pool in pools.items() if not able.isdisjoint(pool.numbers)]
-        if len(free) == 1:
-            return free[0]
+        candidates = [region for region, pool in pools.items() if not able.isdisjoint(pool.numbers)]
+        if len(candidates) == 1:
+            return candidates[0]
         since = {region: pool.since for region, pool in pools.items()}
-        level = levels(since, [(at, holder.region) for at, holder in served])
+        load_by_key = levels(since, [(served_at, holder.region) for served_at, holder in served])
         return _first(
-            free, level.__getitem__, lambda region: self._lot(f"region {region}", pools[region].numbers)
+            candidates,
+            load_by_key.__getitem__,
+            lambda region: self._lot(f"region {region}", pools[region].numbers),
         )
 
     def _person(self, group: int, region: str, able: frozenset[int], served: list[Served]) -> int:
-        """The person whose turn it is in a region."""
         pool = self._regions[group][region]
         if pool not in self._by_lot:
             self._by_lot[pool] = sorted(
-                pool.numbers, key=lambda each: self._lot(f"participant {each}", (each,))
+                pool.numbers, key=lambda number: self._lot(f"participant {number}", (number,))
             )
         by_lot, have_served = self._by_lot[pool], {holder.number for _, holder in served}
-        # Who never served is at the lowest level. So a large pool needs no count.
-        if first := next((each for each in by_lot if each in able and each not in have_served), 0):
+        # Members who have never served have the lowest load, so a large pool needs no count.
+        if first := next((number for number in by_lot if number in able and number not in have_served), 0):
             return first
-        level = levels(self._groups[group].joined, [(at, holder.number) for at, holder in served])
-        return min((each for each in by_lot if each in able), key=level.__getitem__)
+        load_by_key = levels(
+            self._groups[group].joined, [(served_at, holder.number) for served_at, holder in served]
+        )
+        return min((number for number in by_lot if number in able), key=load_by_key.__getitem__)
 
     def _lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
-        """Where chance puts them: as the draw did with the first of them, else by the seed. Anybody can work it out."""
-        for place, number in enumerate(self._terms.drawn):
+        """Return a reproducible tie-break key: the best position of `numbers` in the draw, or a seeded hash."""
+        for position, number in enumerate(self._terms.drawn):
             if number in numbers:
-                return place, b""
+                return position, b""
         return len(self._terms.drawn), sha256(f"{self._terms.seed}|{name}".encode()).digest()
 
 
 def _without(able: Able, numbers: frozenset[int]) -> Able:
-    return {group: left for group, people in able.items() if (left := people - numbers)}
+    return {group: remaining for group, members in able.items() if (remaining := members - numbers)}
 
 
 def _next_chance_lost(able: frozenset[int], busy: Sequence[frozenset[int]]) -> int:
-    """How many turns from now all of them are busy. The group that is busy first is served first: else the last one of
-    a round would be left with two roles."""
-    return next((place for place, then in enumerate(busy) if able <= then), len(busy))
+    """Count the later turns before the first one at which all of these members are busy.
+
+    The group that becomes busy first serves first. Otherwise the last group of a round could be left with
+    two roles at once.
+    """
+    return next((position for position, busy_then in enumerate(busy) if able <= busy_then), len(busy))
 
 
 def levels(
@@ -253,32 +290,46 @@ def levels(
     served: Iterable[tuple[datetime, Key]],
     weights: Mapping[Key, int] | None = None,
 ) -> dict[Key, tuple[Fraction | int, datetime]]:
-    """How often each has served for its weight, with what it began with; and when last. `served` are the turns with all
-    who served them."""
-    last: dict[Key, datetime] = {}
+    """Compute how much each member, region or stakeholder group has served.
+
+    Each starts at the lowest load that anyone had when it joined, so that newcomers do not have to catch up.
+
+    Args:
+        since: When each key joined the rotation.
+        served: The start of each turn, paired with each key that held it.
+        weights: If given, a turn adds 1/weight to a key's load instead of 1.
+
+    Returns:
+        For each key, its load and the start of its latest turn. The lowest pair is next.
+    """
+    last_served_at: dict[Key, datetime] = {}
     load: dict[Key, Fraction | int] = {}
-    least: Fraction | int | None = 0  # None: it may have changed. There may be thousands of members.
-    steps = [(at, False, key) for key, at in since.items()]
-    steps += [(at, True, key) for at, key in served if key in since]
-    for at, serves, key in sorted(steps, key=itemgetter(0, 1)):
-        if not serves:
-            load[key] = least = min(load.values()) if least is None else least
+    # The minimum is cached, because there may be thousands of members. None means stale.
+    min_load: Fraction | int | None = 0
+    events = [(time, False, key) for key, time in since.items()]
+    events += [(time, True, key) for time, key in served if key in since]
+    for time, is_turn, key in sorted(events, key=itemgetter(0, 1)):
+        if not is_turn:
+            load[key] = min_load = min(load.values()) if min_load is None else min_load
             continue
-        last[key] = at
-        if key in load:  # Else they left, and came back later.
-            load[key] += Fraction(1, weights[key]) if weights else 1  # Fractions are slow.
-            least = None
-    return {key: (load[key], last.get(key, _NEVER)) for key in since}
+        last_served_at[key] = time
+        if key in load:  # Turns from before a member rejoined add no load.
+            # Fractions are slow, so they are used only with weights.
+            load[key] += Fraction(1, weights[key]) if weights else 1
+            min_load = None
+    return {key: (load[key], last_served_at.get(key, _NEVER)) for key in since}
 
 
-def _first(candidates: Sequence[K], level: Callable[[K], Any], lot: Callable[[K], Any]) -> K:
-    """Lots are drawn only where all else is equal: that costs."""
+def _first(
+    candidates: Sequence[Candidate], level: Callable[[Candidate], Any], lot: Callable[[Candidate], Any]
+) -> Candidate:
+    """Return the candidate with the lowest load. Lots are costly, so they are computed only for ties."""
     return _least(_least(candidates, level), lot)[0]
 
 
-def _least(candidates: Sequence[K], measure: Callable[[K], Any]) -> Sequence[K]:
+def _least(candidates: Sequence[Candidate], measure: Callable[[Candidate], Any]) -> Sequence[Candidate]:
     if len(candidates) == 1:
         return candidates
-    measured = [measure(each) for each in candidates]
+    measured = [measure(candidate) for candidate in candidates]
     best = min(measured)
-    return [each for each, value in zip(candidates, measured, strict=True) if value == best]
+    return [candidate for candidate, value in zip(candidates, measured, strict=True) if value == best]

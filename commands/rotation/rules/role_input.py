@@ -1,4 +1,4 @@
-"""What people type about rotations: what a role is called, and at which hour it starts."""
+"""Interpretation of a new rotation's role name and starting hour."""
 
 from __future__ import annotations
 
@@ -21,20 +21,28 @@ _SHORT_ID: Final = r"([a-z][-\s]?)?[0-9]+"
 _AROUND_ROLE: Final = (
     r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}) )+| (?:rota|{rotation})$"
 )
-"""No part of its name: `a scribe rotation`."""
+"""Words around a role that are not part of its name, as in "a scribe rotation"."""
 
 
 def read_role(typed: str) -> str:
-    """The role; `chair` is the facilitator. Raises ParseError for a role that no turn can give."""
+    """Parse the name of a role to rotate, removing filler words and mapping "chair" to "facilitator".
+
+    Raises:
+        ParseError: It is a membership role that cannot rotate, looks like a short id, or has a mention.
+    """
     words = " ".join(typed.split()).strip(",;:.-– ") or typed
     words = compile_localized(_AROUND_ROLE).sub("", words) or words
-    folded = words.casefold()
-    if folded in _OF_SEATS:
-        use = Code("/member role")
+    normalized = words.casefold()
+    if normalized in _OF_SEATS:
+        command = Code("/member role")
         raise ParseError(
-            Text("A {role} does not rotate. Use {command}, or choose another name.", role=folded, command=use)
+            Text(
+                "A {role} does not rotate. Use {command}, or choose another name.",
+                role=normalized,
+                command=command,
+            )
         )
-    if re.fullmatch(_SHORT_ID, folded):
+    if re.fullmatch(_SHORT_ID, normalized):
         raise ParseError(Text("“{role}” reads like a number. Choose another name.", role=words))
     if re.search(r"(?:^| )<?@", words):
         raise ParseError(
@@ -44,26 +52,29 @@ def read_role(typed: str) -> str:
 
 
 def meant(typed: str) -> str:
-    """The role as rotations spell it: `chair` is the facilitator, however it is written."""
-    folded = typed.casefold()
-    words = (folded, folded.removesuffix("s"), *to_english_keywords(folded))
-    is_ours = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
-    return FACILITATOR if is_ours else typed
+    """Return "facilitator" for any of its synonyms or translations, and other role names unchanged."""
+    normalized = typed.casefold()
+    words = (normalized, normalized.removesuffix("s"), *to_english_keywords(normalized))
+    is_facilitator = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
+    return FACILITATOR if is_facilitator else typed
 
 
 def called(role: str) -> tuple[str, ...]:
-    """All words by which people may mean this role, its own first."""
+    """List the words that refer to a role, starting with its own name."""
     return (role, *(word for word in spellings(FACILITATOR, *ROLE_WORDS) if meant(word) == role))
 
 
 def at_the_hour(
     rhythm: Recurrence, starts: datetime, now: datetime, reader_zone: str, zone: str
 ) -> Recurrence:
-    """A rhythm without an hour of its own takes the one that somebody named for its start: "every week" from "monday
-    10:00" on. A day without an hour is its midnight for them, and "in 3 days" keeps the hour of `now`."""
-    rule, theirs = rhythm.parts, get_timezone(reader_zone)
-    names_none = starts.astimezone(theirs).time() in (time(), now.astimezone(theirs).time())
-    if names_none or rule.hours or rule.freq is Freq.HOURLY:
+    """Give a recurrence without a time of day the one that was named for its start.
+
+    "Every week" starting "monday 10:00" thus recurs at 10:00. A start at the caller's midnight or at the
+    current time of day ("monday", "in 3 days") names no hour, and changes nothing.
+    """
+    rule, caller_tzinfo = rhythm.parts, get_timezone(reader_zone)
+    has_no_hour = starts.astimezone(caller_tzinfo).time() in (time(), now.astimezone(caller_tzinfo).time())
+    if has_no_hour or rule.hours or rule.freq is Freq.HOURLY:
         return rhythm
-    wall = starts.astimezone(get_timezone(zone))
-    return Recurrence(replace(rule, hours=(wall.hour,), minute=wall.minute).spelt())
+    local_start = starts.astimezone(get_timezone(zone))
+    return Recurrence(replace(rule, hours=(local_start.hour,), minute=local_start.minute).spelt())

@@ -1,4 +1,4 @@
-"""Platforms say in each answer what time it is, and the clock believes them where it was wrong."""
+"""Clock correction from the Date header of Slack and Discord responses."""
 
 from __future__ import annotations
 
@@ -22,23 +22,23 @@ from tests.support.parsing import SPECS
 @pytest.mark.parametrize("name", ["slack", "discord"])
 async def test_the_clock_hears_what_time_it_is_there(name: str) -> None:
     machine, discord, slack = Machine(), Discord(), Loopback()
-    wrong = machine.clock.now()
+    skewed_time = machine.clock.now()
     await discord.start()
     await slack.start()
-    given: dict[str, Any] = {
+    variables: dict[str, Any] = {
         "DISCORD_TOKEN": discord.token,
         "SLACK_BOT_TOKEN": BOT_TOKEN,
         "CONVENOR_DISCORD_API_URL": discord.base,
         "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
     }
-    settings = Settings(**given)
+    settings = Settings(**variables)
     platforms: dict[str, Platform[UnitOfWork]] = {
         "slack": SlackPlatform(settings, SPECS, machine.clock),
         "discord": DiscordPlatform(settings, SPECS, machine.clock),
     }
     await platforms[name].check(())
-    present = SystemClock().now()
-    assert abs(present - wrong) > timedelta(days=1)
-    assert abs(present - machine.clock.now()) < timedelta(minutes=1)
+    real_time = SystemClock().now()
+    assert abs(real_time - skewed_time) > timedelta(days=1)
+    assert abs(real_time - machine.clock.now()) < timedelta(minutes=1)
     await slack.stop()
     await discord.stop()

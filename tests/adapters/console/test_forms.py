@@ -1,4 +1,4 @@
-"""Windows on the console: a question for each field, numbers for choices."""
+"""Forms on the console: one prompt per field, and numbered choices."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ async def test_choices_have_numbers() -> None:
 
 
 async def test_the_beginning_of_a_label_counts_before_a_number() -> None:
-    points = tuple(replace(each, label=Text("{n} points", n=n)) for n, each in enumerate(sample_forms.DAYS))
+    points = tuple(replace(day, label=Text("{n} points", n=n)) for n, day in enumerate(sample_forms.DAYS))
     form = replace(CHOICES, fields=(replace(CHOICES.fields[1], choices=points),))
     assert await fill(Paper(["2"]), form) == {"first": "wed"}
     assert await fill(Paper(["3"]), form) == {"first": "wed"}, "no label begins so"

@@ -1,4 +1,4 @@
-"""`convenor play`: what other programs rely on."""
+"""The script syntax and output format of `convenor play`, on which other programs rely."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from adapters.console.users import mentions
 from bot.errors import ErrorCode
 from tests.support.program import convenor, environment, played, started
 
-# The lines
+# Parsing
 
 
 @pytest.mark.parametrize(
-    ("written", "read"),
+    ("text", "expected"),
     [
         ('ana: /group create "Tea"', Says("ana", '/group create "Tea"', "#main")),
         ("ana:/me", Says("ana", "/me", "#main")),
@@ -41,17 +41,17 @@ from tests.support.program import convenor, environment, played, started
         ("restart", Restarts()),
     ],
 )
-def test_a_line_is_read(written: str, read: Line) -> None:
-    assert parse_script(written) == ([read], [])
+def test_a_line_is_read(text: str, expected: Line) -> None:
+    assert parse_script(text) == ([expected], [])
 
 
-@pytest.mark.parametrize("written", ["", "   ", "# a comment", "  # ana: /me", "\t"])
-def test_blank_lines_and_comments_say_nothing(written: str) -> None:
-    assert parse_script(written) == ([], [])
+@pytest.mark.parametrize("text", ["", "   ", "# a comment", "  # ana: /me", "\t"])
+def test_blank_lines_and_comments_say_nothing(text: str) -> None:
+    assert parse_script(text) == ([], [])
 
 
 @pytest.mark.parametrize(
-    ("written", "hint"),
+    ("text", "hint"),
     [
         ("hello", "NAME: /command"),
         ("ana", "NAME: /command"),
@@ -70,25 +70,25 @@ def test_blank_lines_and_comments_say_nothing(written: str) -> None:
         ("+99999w", "hundred years"),
     ],
 )
-def test_a_line_that_cannot_be_read_says_what_would_be_right(written: str, hint: str) -> None:
-    read, faults = parse_script(f"ana: /me\n{written}\n")
-    assert read == [Says("ana", "/me")]
-    assert [number for number, _ in faults] == [2]
-    assert hint in str(faults[0][1])
+def test_a_line_that_cannot_be_read_says_what_would_be_right(text: str, hint: str) -> None:
+    lines, errors = parse_script(f"ana: /me\n{text}\n")
+    assert lines == [Says("ana", "/me")]
+    assert [number for number, _ in errors] == [2]
+    assert hint in str(errors[0][1])
 
 
 def test_only_a_new_line_ends_a_line() -> None:
-    read, _ = parse_script("\ufeffana: /me\r\nana: /help a\u2028b\x0bc\n")
-    assert read == [Says("ana", "/me"), Says("ana", "/help a\u2028b\x0bc")]
+    lines, _ = parse_script("\ufeffana: /me\r\nana: /help a\u2028b\x0bc\n")
+    assert lines == [Says("ana", "/me"), Says("ana", "/help a\u2028b\x0bc")]
 
 
 def test_whom_a_mention_means() -> None:
-    said = "/member import @ben, government | (@Zoë) @अनीता: x. mail@example.org @kim-lee. @O’Brien’"
-    assert list(mentions(said)) == ["@ben", "@Zoë", "@अनीता", "@kim-lee", "@O’Brien"]
+    line = "/member import @ben, government | (@Zoë) @अनीता: x. mail@example.org @kim-lee. @O’Brien’"
+    assert list(mentions(line)) == ["@ben", "@Zoë", "@अनीता", "@kim-lee", "@O’Brien"]
     assert mentions("@ZOË")["@ZOË"] == mentions("@zoe\u0308")["@zoe\u0308"]
 
 
-# What comes of them
+# JSON output
 
 TEA = """\
 ana: /group create "Tea"
@@ -100,8 +100,8 @@ def test_each_step_is_one_object_with_exactly_these_keys(tmp_path: Path) -> None
     steps = played(TEA + "# no step\n\n+2d 3h\nrestart\nana: /me\n", tmp_path)
     for step in steps:
         assert list(step) == ["at", "by", "said", "ok", "code", "text", "posts"]
-    told = [(step["at"], step["by"], step["said"], step["ok"], step["code"]) for step in steps]
-    assert told == [
+    summaries = [(step["at"], step["by"], step["said"], step["ok"], step["code"]) for step in steps]
+    assert summaries == [
         ("2026-12-01T09:00:00Z", "ana", '/group create "Tea"', True, None),
         ("2026-12-01T09:00:00Z", "ana", "/member join government", True, None),
         ("2026-12-03T12:00:00Z", None, "+2d 3h", True, None),
@@ -113,14 +113,14 @@ def test_each_step_is_one_object_with_exactly_these_keys(tmp_path: Path) -> None
 
 
 def test_what_the_bot_says_comes_with_the_step_that_made_it_say_so(tmp_path: Path) -> None:
-    conversation = TEA + (
+    script = TEA + (
         "ana: /member import @Ben, government | @cleo, civil society\n"
         'ana: /poll open "Green?" closes:"in 2 days"\n'
         'Ben: press "Yes" on P-1\n'
         "+1d\n"
         "+1d\n"
     )
-    *_, opened, voted, reminded, closed = played(conversation, tmp_path)
+    *_, opened, voted, reminded, closed = played(script, tmp_path)
     assert [(post["channel"], post["edited"]) for post in opened["posts"]] == [
         ("#main", True),
         ("#main", False),
@@ -138,17 +138,17 @@ def test_what_the_bot_says_comes_with_the_step_that_made_it_say_so(tmp_path: Pat
 
 
 def test_a_person_is_called_as_they_were_written_first(tmp_path: Path) -> None:
-    conversation = TEA + (
+    script = TEA + (
         'ana: /member add @Zoë government\nana: /poll open "Green?" closes:"in 2 days"\nzoë dm: /me\n+1d\n'
     )
-    *_, private, reminded = played(conversation, tmp_path)
+    *_, private, reminded = played(script, tmp_path)
     assert private["by"] == "zoë"
     assert "Green?" in private["text"]
     assert "dm:Zoë" in [post["channel"] for post in reminded["posts"]]
 
 
 def test_a_refused_step_says_why_and_the_play_goes_on(tmp_path: Path) -> None:
-    refusals = [
+    failures = [
         ("ben: /group set zone:Paris", ErrorCode.NOT_ALLOWED),
         ("ana: /poll show P-9", ErrorCode.NOT_FOUND),
         ("ana: /poll open Green? quorum:lots", ErrorCode.MALFORMED),
@@ -159,39 +159,40 @@ def test_a_refused_step_says_why_and_the_play_goes_on(tmp_path: Path) -> None:
         ('ana: press "Join" on P-7', ErrorCode.NOT_FOUND),
         ("ben #elsewhere: /poll open Green?", ErrorCode.NOT_FOUND),
     ]
-    conversation = TEA + "ben: /member join government\n" + "\n".join(line for line, _ in refusals)
-    *steps, after = played(f"{conversation}\nana: /group show\n", tmp_path)[3:]
-    for step, (line, code) in zip(steps, refusals, strict=True):
+    script = TEA + "ben: /member join government\n" + "\n".join(line for line, _ in failures)
+    *steps, after = played(f"{script}\nana: /group show\n", tmp_path)[3:]
+    for step, (line, code) in zip(steps, failures, strict=True):
         assert (step["ok"], step["code"], step["posts"]) == (False, code.value, []), line
         assert step["text"], line
     assert after["ok"]
 
 
 def test_timers_run_at_their_own_moment_and_survive_a_restart(tmp_path: Path) -> None:
-    conversation = TEA + 'ana: /poll open "Green?" closes:"in 2 days"\nrestart\n+30d\nana: /record show P-1\n'
-    *_, passed, shown = played(conversation, tmp_path)
+    script = TEA + 'ana: /poll open "Green?" closes:"in 2 days"\nrestart\n+30d\nana: /record show P-1\n'
+    *_, passed, audit_log = played(script, tmp_path)
     assert passed["at"] == "2026-12-31T09:00:00Z"
     assert any("No result: Green?" in post["text"] for post in passed["posts"])
-    assert "Poll closed: Convenor, P-1, Thu 3 Dec, 09:00" in shown["text"]
+    assert "Poll closed: Convenor, P-1, Thu 3 Dec, 09:00" in audit_log["text"]
 
 
 def test_any_script_comes_out_as_it_went_in_whatever_the_locale_says(tmp_path: Path) -> None:
-    typed = TEA + "李雷: /member join civil\nana: /poll open “绿茶还是红茶? שלום 🍵”\n"
-    done = convenor("play", "--json", "-", folder=tmp_path, typed=typed, LANG="C", LC_ALL="C")
-    assert done.returncode == 0, done.stderr
-    assert "绿茶还是红茶? שלום 🍵" in json.loads(done.stdout.splitlines()[-1])["posts"][0]["text"]
-    assert "绿茶还是红茶" in done.stdout
+    script = TEA + "李雷: /member join civil\nana: /poll open “绿茶还是红茶? שלום 🍵”\n"
+    process = convenor("play", "--json", "-", folder=tmp_path, typed=script, LANG="C", LC_ALL="C")
+    assert process.returncode == 0, process.stderr
+    assert "绿茶还是红茶? שלום 🍵" in json.loads(process.stdout.splitlines()[-1])["posts"][0]["text"]
+    assert "绿茶还是红茶" in process.stdout
 
 
 def test_each_object_is_printed_as_soon_as_it_is_known(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(TEA + "ana: /me\n")
-    ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)  # Each write arrives by itself.
-    with theirs, theirs.makefile("wb") as out:
+    # SOCK_SEQPACKET preserves write boundaries.
+    receiver, sender = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+    with sender, sender.makefile("wb") as out:
         process = started(["play", "--json", "a.play"], tmp_path, environment(tmp_path), out=out, err=out)
-    with ours:
-        writes = list(iter(lambda: ours.recv(65_536), b""))
+    with receiver:
+        writes = list(iter(lambda: receiver.recv(65_536), b""))
     assert process.finish(60) == 0
-    assert [json.loads(each)["said"] for each in writes] == [
+    assert [json.loads(data)["said"] for data in writes] == [
         '/group create "Tea"',
         "/member join government",
         "/me",
@@ -209,7 +210,7 @@ def test_a_fresh_database_is_removed_afterwards(tmp_path: Path) -> None:
 def test_a_given_database_is_kept_and_gone_on_with(tmp_path: Path) -> None:
     url = f"sqlite:///{tmp_path / 'kept.db'}"
     played(TEA + "+10d\nana: /member add @ben government\n", tmp_path, "--database", url)
-    done = convenor(
+    process = convenor(
         "play",
         "--json",
         "--database",
@@ -220,10 +221,10 @@ def test_a_given_database_is_kept_and_gone_on_with(tmp_path: Path) -> None:
         folder=tmp_path,
         typed="ana: /member list\n",
     )
-    (listed,) = map(json.loads, done.stdout.splitlines())
+    (listed,) = map(json.loads, process.stdout.splitlines())
     assert "ben" in listed["text"]
     assert listed["at"] == "2026-12-11T09:00:00Z"
-    assert "up to 2026-12-11 09:00 UTC" in done.stderr
+    assert "up to 2026-12-11 09:00 UTC" in process.stderr
 
 
 def test_it_plays_on_postgresql_too(postgres_url: str, tmp_path: Path) -> None:
@@ -231,15 +232,15 @@ def test_it_plays_on_postgresql_too(postgres_url: str, tmp_path: Path) -> None:
     assert "fit together" in steps[-1]["text"]
 
 
-# What can be wrong
+# Errors
 
 
 def test_nothing_is_played_of_a_file_with_a_line_that_cannot_be_read(tmp_path: Path) -> None:
     url = f"sqlite:///{tmp_path / 'none.db'}"
-    typed = TEA + "ana /me\n+2x\n"
-    done = convenor("play", "--database", url, "-", folder=tmp_path, typed=typed)
-    assert (done.returncode, done.stdout) == (2, "")
-    assert [line[:22] for line in done.stderr.splitlines()] == [
+    script = TEA + "ana /me\n+2x\n"
+    process = convenor("play", "--database", url, "-", folder=tmp_path, typed=script)
+    assert (process.returncode, process.stdout) == (2, "")
+    assert [line[:22] for line in process.stderr.splitlines()] == [
         "convenor play: line 3:",
         "convenor play: line 4:",
     ]
@@ -247,7 +248,7 @@ def test_nothing_is_played_of_a_file_with_a_line_that_cannot_be_read(tmp_path: P
 
 
 @pytest.mark.parametrize(
-    ("words", "said", "code"),
+    ("args", "expected", "code"),
     [
         (("nowhere.play",), "nowhere.play cannot be read", 1),
         ((".",), ". cannot be read", 1),
@@ -260,30 +261,30 @@ def test_nothing_is_played_of_a_file_with_a_line_that_cannot_be_read(tmp_path: P
     ],
 )
 def test_a_wrong_call_is_told_in_a_sentence(
-    words: tuple[str, ...], said: str, code: int, tmp_path: Path
+    args: tuple[str, ...], expected: str, code: int, tmp_path: Path
 ) -> None:
     (tmp_path / "latin.play").write_bytes("é: /me\n".encode("latin-1"))
     (tmp_path / "fine.play").write_text("ana: /me\n")
-    done = convenor("play", *words, folder=tmp_path)
-    assert (done.returncode, done.stdout) == (code, "")
-    assert said in done.stderr
-    assert len(done.stderr.splitlines()) == 1
+    process = convenor("play", *args, folder=tmp_path)
+    assert (process.returncode, process.stdout) == (code, "")
+    assert expected in process.stderr
+    assert len(process.stderr.splitlines()) == 1
 
 
-# For people
+# Human-readable output
 
 
 def test_without_json_it_reads_like_a_conversation(tmp_path: Path) -> None:
-    typed = TEA + (
+    script = TEA + (
         "ben #board: /poll list\n"
         'ana: /poll open "Green?" closes:"in 2 days"\n'
         "ana: /poll vote P-1 yes\n"
         "ana: /poll open\n"
         "+2d\n"
     )
-    done = convenor("play", "--start", "2026-12-01T09:00Z", "-", folder=tmp_path, typed=typed)
-    assert done.returncode == 0
-    lines = done.stdout.splitlines()
+    process = convenor("play", "--start", "2026-12-01T09:00Z", "-", folder=tmp_path, typed=script)
+    assert process.returncode == 0
+    lines = process.stdout.splitlines()
     assert lines[:3] == [
         "(Tue 1 Dec 2026, 09:00 UTC)",
         'ana: /group create "Tea"',

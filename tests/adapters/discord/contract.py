@@ -1,7 +1,7 @@
-"""Discord's published contract: every request of ours is checked against it.
+"""Validation of requests against Discord's published API contract.
 
-It lies beside the repository (`shared/contracts/discord`). Where it is absent, tests that need it are skipped and say
-so. CONVENOR_CONTRACTS names another folder.
+The contract lives outside the repository, in `shared/contracts/discord` or under CONVENOR_CONTRACTS. Tests
+that need it are skipped if it is absent.
 """
 
 from __future__ import annotations
@@ -25,18 +25,18 @@ needs_contract = pytest.mark.skipif(
 
 @cache
 def _spec() -> dict[str, Any]:
-    read: dict[str, Any] = json.loads((FOLDER / "openapi" / "openapi.json").read_text(encoding="utf-8"))
-    # Its own description says that whole numbers and strings stand for each other there.
-    for schema in read["components"]["schemas"].values():
+    spec: dict[str, Any] = json.loads((FOLDER / "openapi" / "openapi.json").read_text(encoding="utf-8"))
+    # The specification says that a snowflake may be either an integer or a string.
+    for schema in spec["components"]["schemas"].values():
         if schema.get("format") == "snowflake":
             schema["type"] = ["string", "integer"]
-    return read
+    return spec
 
 
 @cache
 def _routes() -> list[tuple[re.Pattern[str], str]]:
     routes = [(re.compile(re.sub(r"\{[^}]+\}", "[^/]+", path)), path) for path in _spec()["paths"]]
-    # A path with fewer parameters is meant first: /webhooks/…/messages/@original.
+    # Paths with fewer parameters take precedence, as in /webhooks/…/messages/@original.
     return sorted(routes, key=lambda route: route[1].count("{"))
 
 
@@ -51,18 +51,18 @@ def _validator(method: str, path: str) -> Draft202012Validator | None:
 
 
 def _used_by(schema: Any) -> dict[str, Any]:
-    """The named schemas to which it refers. A validator would read all others, too."""
+    """Return only the named schemas that a schema refers to, so that the validator need not compile the rest."""
     used: dict[str, Any] = {}
-    left = [schema]
-    while left:
-        for name in {*re.findall(r'"#/components/schemas/(\w+)"', json.dumps(left.pop()))} - {*used}:
+    pending = [schema]
+    while pending:
+        for name in {*re.findall(r'"#/components/schemas/(\w+)"', json.dumps(pending.pop()))} - {*used}:
             used[name] = _spec()["components"]["schemas"][name]
-            left.append(used[name])
+            pending.append(used[name])
     return used
 
 
 def faults(method: str, path: str, body: Any) -> list[str]:
-    """What is wrong with a request, by the published specification. `path` without the version."""
+    """Validate a request against the OpenAPI specification. `path` excludes the API version."""
     if not FOLDER.exists():
         return []
     template = next((template for pattern, template in _routes() if pattern.fullmatch(path)), None)
@@ -73,7 +73,7 @@ def faults(method: str, path: str, body: Any) -> list[str]:
 
 @cache
 def _faults(method: str, path: str, body: str) -> tuple[str, ...]:
-    """Looking through all our commands takes seconds, and each start of the bot sends them."""
+    """Validate a JSON body. Cached because the command list takes seconds and is sent at every start."""
     validator = _validator(method, path)
     if validator is None:
         return () if body in ("null", "{}") else (f"{method} {path} takes no body",)
@@ -83,7 +83,7 @@ def _faults(method: str, path: str, body: str) -> tuple[str, ...]:
 
 @cache
 def inbound(name: str) -> Draft7Validator:
-    """The published schema of something that Discord sends; without the files anything fits."""
+    """Return the validator for a payload that Discord sends. Without the contract, it accepts anything."""
     if not FOLDER.exists():
         return Draft7Validator({})
     schema = json.loads((FOLDER / "inbound-schemas" / f"{name}.json").read_text("utf-8"))

@@ -1,4 +1,4 @@
-"""What the bot may do on the Discord of the tests. What was not granted is refused, as Discord does."""
+"""Permission checks of the fake Discord server."""
 
 from __future__ import annotations
 
@@ -12,27 +12,25 @@ __all__ = ["DENIED", "EVENTS", "GIVE", "NEEDED", "PIN", "refused"]
 
 PIN: Final = 1 << 51
 GIVE: Final = 1 << 28
-"""Manage Roles."""
 EVENTS: Final = 1 << 44
-"""Create Events."""
 NEEDED: Final = VIEW | SEND | HISTORY | THREADS | IN_THREADS
-"""What its invitation asks for."""
+"""The permissions that the bot's invite link requests."""
 _HIDDEN: Final[Answer] = {"message": "Missing Access", "code": 50001}, 403
 
 
 def refused(may: int, method: str, parts: list[str], *, is_thread: bool) -> Answer | None:
-    """What a request in a channel of the server meets."""
+    """Return the error response for a request in a guild channel, or None if it is permitted."""
     match method, parts[2:]:
         case "POST", ["messages"]:
-            needed = IN_THREADS if is_thread else SEND
+            required = IN_THREADS if is_thread else SEND
         case "GET", ["messages"]:
-            needed = HISTORY
+            required = HISTORY
         case "POST", ["messages", _, "threads"]:
-            needed = THREADS
+            required = THREADS
         case "PUT", ["messages", "pins", _]:
-            needed = PIN
+            required = PIN
         case _:
-            needed = VIEW
+            required = VIEW
     if not may & VIEW:
         return _HIDDEN
-    return None if may & needed else DENIED
+    return None if may & required else DENIED

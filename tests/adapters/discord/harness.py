@@ -1,4 +1,4 @@
-"""The bot beside a Discord on this machine, both in this process."""
+"""A harness that runs the bot and a fake Discord server in the same process."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tests.support.harness import START
 
 
 class Kept:
-    """A vault in memory, for what is no secret."""
+    """An unencrypted in-memory vault."""
 
     def __init__(self) -> None:
         self.values: dict[tuple[str, str], str] = {}
@@ -37,7 +37,9 @@ class Kept:
         return {key: value for (owner, key), value in self.values.items() if owner == space}
 
     async def keys(self, space: str, value: str) -> list[str]:
-        return [key for key, kept in (await self.all(space)).items() if kept.casefold() == value.casefold()]
+        return [
+            key for key, stored in (await self.all(space)).items() if stored.casefold() == value.casefold()
+        ]
 
     async def put(self, space: str, key: str, value: str) -> None:
         self.values[space, key] = value
@@ -53,7 +55,7 @@ class Kept:
 
 
 class TownClock(OffsetClock):
-    """It runs, and begins on the same day for every test: "friday" is not the same on a Friday."""
+    """A running clock that starts on the same day in every test, so that "friday" always means the same date."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -62,25 +64,28 @@ class TownClock(OffsetClock):
 
 @dataclass(slots=True, repr=False)
 class Town:
-    """The bot and its Discord."""
+    """The running bot and its fake Discord server."""
 
     discord: Discord
     url: str
     vault: Kept
     clock: OffsetClock
     gateways: Mapping[str, Gateway] = field(default_factory=dict)
-    """Of other platforms that the bot is on."""
+    """The gateways of any other platforms."""
     app: App | None = None
     task: asyncio.Task[None] | None = None
 
     async def starts(self, patience: float = PATIENCE, looks_every: float = 0.1) -> None:
-        """With little `patience` answers come later, as on a busy machine. Discord itself would wait for 3 seconds."""
-        given: dict[str, Any] = {
+        """Start the bot and wait until it has connected.
+
+        A small `defer_after_seconds` makes it defer responses, as it would on a busy machine.
+        """
+        environment: dict[str, Any] = {
             "DISCORD_TOKEN": self.discord.token,
             "CONVENOR_DISCORD_API_URL": self.discord.base,
             "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{self.discord.port}/gateway",
         }
-        settings = Settings(**given)
+        settings = Settings(**environment)
         platform: DiscordPlatform[Any] = DiscordPlatform(
             settings, commands(), self.clock, patience=patience, pauses=(0.05, 1.0), looks=(looks_every, 0.0)
         )
@@ -97,6 +102,7 @@ class Town:
         await self.discord.until(lambda: self.discord.identified > before)
 
     async def stops(self) -> None:
+        """Stop the bot. The fake server keeps running."""
         assert self.task is not None
         assert self.app is not None
         self.task.cancel()
@@ -105,28 +111,29 @@ class Town:
         await self.app.close()
 
     async def settles(self) -> None:
-        """All that was due has been posted or refused, and what came of it is written down."""
+        """Run all due jobs and deliveries, and wait until their outcomes are stored."""
         assert self.app is not None
         await self.app.scheduler.run_pending()
 
     def person(self, name: str, *, administrator: bool = False) -> Somebody:
-        number = str(700000000000000001 + sum(map(ord, name)))
-        somebody = Somebody(self.discord, name, number, administrator)
-        self.discord.people[number] = somebody.user
-        return somebody
+        """Add a guild member whose id is derived from the name."""
+        user_id = str(700000000000000001 + sum(map(ord, name)))
+        user = Somebody(self.discord, name, user_id, administrator)
+        self.discord.people[user_id] = user.user
+        return user
 
     async def shows(self, words: str) -> dict[str, Any]:
-        """The newest message in the home that says so, as soon as it does."""
+        """Wait for a message that contains `text` in the default channel, and return the newest one."""
         await self.discord.until(
             lambda: any(
-                each["channel_id"] == payloads.HOME and words in text_of(each)
-                for each in self.discord.messages.values()
+                message["channel_id"] == payloads.HOME and words in text_of(message)
+                for message in self.discord.messages.values()
             )
         )
         return self.card(words)
 
     def card(self, words: str) -> dict[str, Any]:
-        """The newest message in the home that says so."""
+        """Return the newest message that contains `text` in the default channel."""
         messages = [
             message
             for message in self.discord.messages.values()
@@ -137,4 +144,4 @@ class Town:
 
 
 def _nowhere(method: str, path: str, serve: Any) -> None:
-    raise AssertionError("nothing is served over HTTP here")
+    raise AssertionError("no HTTP route is expected in gateway mode")

@@ -1,4 +1,4 @@
-"""Whether a view fits Discord, by its documented limits: quick enough for every view of every story."""
+"""Checks of rendered content against Discord's documented limits, fast enough to run in every scenario."""
 
 from __future__ import annotations
 
@@ -22,48 +22,50 @@ from tests.adapters.slack.limit_checks import STORY_LANGUAGES
 
 
 def components_of(view: discord.ui.View | discord.ui.LayoutView) -> list[dict[str, Any]]:
-    base: discord.ui.view.BaseView = view  # Only there it has types.
+    """Return a view's component payloads."""
+    base: discord.ui.view.BaseView = view  # Only the base class has type annotations for this method.
     return base.to_components()
 
 
 def body_of(view: discord.ui.LayoutView, mentions: discord.AllowedMentions | None = None) -> dict[str, Any]:
-    """The message that discord.py makes of it."""
-    pinged = (mentions or discord.AllowedMentions.none()).to_dict()
-    return {"flags": 1 << 15, "components": components_of(view), "allowed_mentions": pinged}
+    """Build the message payload that discord.py would send for a view."""
+    allowed = (mentions or discord.AllowedMentions.none()).to_dict()
+    return {"flags": 1 << 15, "components": components_of(view), "allowed_mentions": allowed}
 
 
 def check_discord(
     blocks: tuple[Block, ...], reader: UserLocale, languages: Sequence[str] = STORY_LANGUAGES
 ) -> None:
-    """As a card and as an answer: nothing is refused, nothing left out."""
+    """Assert that blocks are valid as a card, a direct message and a reply, in each language."""
     for language in languages:
         _check(blocks, UserLocale(language, reader.zone))
 
 
 @lru_cache(maxsize=4096)
 def _check(blocks: tuple[Block, ...], reader: UserLocale) -> None:
-    shown = [posted(MessageContent(blocks, reader, "", card=True), 1 + MAX_PAGES)]
-    if len(shown[0].pages) > 1:
-        shown.append(posted(MessageContent(blocks, reader, ""), 1 + MAX_PAGES))
-    assert len(shown[-1].pages) <= MAX_PAGES, "more than Discord shows at once"
-    faults = [
-        fault
-        for each in shown
-        for page in range(len(each.pages))
-        for fault in request_schemas.message(body_of(each.view(page), each.mentions))
+    cards = [posted(MessageContent(blocks, reader, "", card=True), 1 + MAX_PAGES)]
+    if len(cards[0].pages) > 1:
+        cards.append(posted(MessageContent(blocks, reader, ""), 1 + MAX_PAGES))
+    assert len(cards[-1].pages) <= MAX_PAGES, "too many pages"
+    errors = [
+        error
+        for card in cards
+        for page in range(len(card.pages))
+        for error in request_schemas.message(body_of(card.view(page), card.mentions))
     ]
-    for private in render_private_message(MessageContent(blocks, reader), UNTOLD):
-        body = {"content": private.content, "components": components_of(private.make_view(1000))}
-        faults += request_schemas.message(body | {"allowed_mentions": private.mentions.to_dict()})
+    for dm_page in render_private_message(MessageContent(blocks, reader), UNTOLD):
+        body = {"content": dm_page.content, "components": components_of(dm_page.make_view(1000))}
+        errors += request_schemas.message(body | {"allowed_mentions": dm_page.mentions.to_dict()})
     reply = Reply(blocks, reader=reader)
-    shown_whole, fits = message(reply, UNTOLD)
-    faults += request_schemas.message(body_of(shown_whole))
+    reply_view, fits = message(reply, UNTOLD)
+    errors += request_schemas.message(body_of(reply_view))
     for page in () if fits else range(1, MAX_PAGES):
-        faults += request_schemas.message(body_of(one_page(reply, "d" * 22, page, UNTOLD)))
-    assert not faults, faults
+        errors += request_schemas.message(body_of(one_page(reply, "d" * 22, page, UNTOLD)))
+    assert not errors, errors
 
 
 def check_discord_form(form: Form) -> None:
+    """Assert that a form renders as a valid modal in each language."""
     for language in STORY_LANGUAGES:
-        faults = request_schemas.modal(modal(replace(form, reader=UserLocale(language))).to_dict())
-        assert not faults, faults
+        errors = request_schemas.modal(modal(replace(form, reader=UserLocale(language))).to_dict())
+        assert not errors, errors

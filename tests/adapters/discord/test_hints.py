@@ -1,4 +1,4 @@
-"""What is typed on Discord, and what is read there: commands that can be clicked, names instead of numbers."""
+"""Tests of command mentions, pasted command lines and the resolution of mentions to names."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ TYPED = {**map_slash_names(SPECS.values()), **SPECS}
 
 
 def hints(*, told: bool = True) -> CommandMentions:
-    made = CommandMentions(TYPED)
+    mentions = CommandMentions(TYPED)
     if told:
-        made.learn([{"id": f"7{len(name)}", "name": name, "type": 1} for name in DECLARED.paths])
-    return made
+        mentions.learn([{"id": f"7{len(name)}", "name": name, "type": 1} for name in DECLARED.paths])
+    return mentions
 
 
 @pytest.mark.parametrize(
-    ("code", "written"),
+    ("code", "expected"),
     [
         ("/me", "</inbox:75>"),
         ("/vote P-1 yes", "</vote:74> `poll:P-1 choice:yes`"),
@@ -48,9 +48,9 @@ def hints(*, told: bool = True) -> CommandMentions:
         ("closes:", "`closes:`"),
     ],
 )
-def test_a_command_can_be_clicked_and_its_options_have_names(code: str, written: str) -> None:
-    """What Discord does not list is typed after `/wg`."""
-    assert DiscordMarkup(hints()).code(code, UserLocale()) == written
+def test_a_command_can_be_clicked_and_its_options_have_names(code: str, expected: str) -> None:
+    """A command without a slash command of its own is written after `/wg`."""
+    assert DiscordMarkup(hints()).code(code, UserLocale()) == expected
 
 
 def test_where_nothing_can_be_clicked_it_can_be_typed() -> None:
@@ -59,7 +59,7 @@ def test_where_nothing_can_be_clicked_it_can_be_typed() -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
+    ("raw", "expected"),
     [
         ('"Shall we meet?"', "Shall we meet?"),
         ("“Shall we meet?”", "Shall we meet?"),
@@ -72,8 +72,8 @@ def test_where_nothing_can_be_clicked_it_can_be_typed() -> None:
         ("", ""),
     ],
 )
-def test_one_pair_of_quotes_is_taken_away(typed: str, meant: str) -> None:
-    assert _unquoted(typed) == meant
+def test_one_pair_of_quotes_is_taken_away(raw: str, expected: str) -> None:
+    assert _unquoted(raw) == expected
 
 
 RESOLVED: Any = {
@@ -89,12 +89,12 @@ RESOLVED: Any = {
 
 async def read(text: str, resolved: Any = RESOLVED) -> Request:
     ana = AccountRef("discord", "", "4001")
-    asked = Request("1", ana, ChannelRef("discord", "1", "2"), RequestSource.SLASH, given={"text": text})
-    return await Directory().of(asked, resolved)
+    request = Request("1", ana, ChannelRef("discord", "1", "2"), RequestSource.SLASH, given={"text": text})
+    return await Directory().of(request, resolved)
 
 
 @pytest.mark.parametrize(
-    ("sent", "seen"),
+    ("raw", "expected"),
     [
         ("Ask <@4002>, <@!4002>!", "Ask @Ben-Okri, @Ben-Okri!"),
         ("<@4002> or <@4003>?", "@Ben-Okri or @Ben-Okri-2?"),
@@ -105,41 +105,45 @@ async def read(text: str, resolved: Any = RESOLVED) -> Request:
         ("1 < 2 <b> <@everyone>", "1 < 2 <b> <@everyone>"),
     ],
 )
-async def test_texts_have_names_in_them(sent: str, seen: str) -> None:
-    assert (await read(sent)).given == {"text": seen}
+async def test_texts_have_names_in_them(raw: str, expected: str) -> None:
+    assert (await read(raw)).given == {"text": expected}
 
 
 async def test_who_is_mentioned_is_still_known() -> None:
-    known = (await read("<@4002> <@4003> <@&6>")).known
+    info = (await read("<@4002> <@4003> <@&6>")).known
     ben, robot = AccountRef("discord", "", "4002"), AccountRef("discord", "", "4003")
-    assert known.mentions == {"@Ben-Okri": ben, "@Ben-Okri-2": robot}
-    assert known.names == {ben: "Ben Okri", robot: "Ben Okri"}
-    assert known.bots == {robot}
-    assert list(known.user_groups) == ["@youth"]
+    assert info.mentions == {"@Ben-Okri": ben, "@Ben-Okri-2": robot}
+    assert info.names == {ben: "Ben Okri", robot: "Ben Okri"}
+    assert info.bots == {robot}
+    assert list(info.user_groups) == ["@youth"]
 
 
-@pytest.mark.parametrize("odd", [None, [], {"users": None}, {"users": {"4002": 1}, "members": []}])
-async def test_what_discord_does_not_say_has_a_number(odd: Any) -> None:
-    assert (await read("Ask <@4002>", odd)).given == {"text": "Ask @4002"}
+@pytest.mark.parametrize("resolved", [None, [], {"users": None}, {"users": {"4002": 1}, "members": []}])
+async def test_what_discord_does_not_say_has_a_number(resolved: Any) -> None:
+    assert (await read("Ask <@4002>", resolved)).given == {"text": "Ask @4002"}
 
 
-async def test_a_question_is_posted_with_names(town: Town) -> None:
-    ana, ben = town.person("ana", administrator=True), town.person("ben")
-    town.discord.channels.append({"id": "42", "type": 0, "name": "kitchen"})
+async def test_a_question_is_posted_with_names(discord_bot: Town) -> None:
+    ana, ben = discord_bot.person("ana", administrator=True), discord_bot.person("ben")
+    discord_bot.discord.channels.append({"id": "42", "type": 0, "name": "kitchen"})
     await ana.uses("group create", name="Tea")
     await ana.uses("join", stakeholder="government")
     await ana.uses("poll", question=f'"Shall <@{ben.number}> make <:matcha:77> in <#42>?"')
     shown = await ana.uses("poll show", poll="P-1")
     assert r"Shall \@Ben make :matcha: in \#kitchen?" in shown.text
     unknown = await ana.uses("wg", line='pol "Tea?"')
-    number = next(each["id"] for each in town.discord.commands if each["name"] == "poll")
-    assert f":{number}>" in unknown.text
-    posted = [each.body for each in town.discord.requests if each.path.endswith(f"{payloads.HOME}/messages")]
+    command_id = next(command["id"] for command in discord_bot.discord.commands if command["name"] == "poll")
+    assert f":{command_id}>" in unknown.text
+    posted = [
+        request.body
+        for request in discord_bot.discord.requests
+        if request.path.endswith(f"{payloads.HOME}/messages")
+    ]
     assert not any(body["allowed_mentions"]["users"] for body in posted)
 
 
-async def test_a_line_that_was_pasted_into_one_option_is_read_whole(town: Town) -> None:
-    ana = town.person("ana", administrator=True)
+async def test_a_line_that_was_pasted_into_one_option_is_read_whole(discord_bot: Town) -> None:
+    ana = discord_bot.person("ana", administrator=True)
     await ana.uses("group create", name="Tea")
     await ana.uses("join", stakeholder="government")
     posted = await ana.uses("poll", question='"Where do we meet?" Nairobi, Geneva closes:tomorrow')
@@ -155,5 +159,5 @@ async def test_a_line_that_was_pasted_into_one_option_is_read_whole(town: Town) 
 
 def test_option_names_are_translated_and_their_values_are_not() -> None:
     line = Text("{line}", line=Code('/action "Say due:friday" due:friday'))
-    written = format_text(line, UserLocale("fr"), NoticeMarkup(hints()))
-    assert written == "/action texte:Say due:friday échéance:friday"
+    formatted = format_text(line, UserLocale("fr"), NoticeMarkup(hints()))
+    assert formatted == "/action texte:Say due:friday échéance:friday"

@@ -1,4 +1,4 @@
-"""What people type stays what it is: it never formats, never hides an address and never pings."""
+"""Tests that user input is shown literally, and never formats text, masks a link or pings."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from tests.support.strategies import CHARACTERS
 
 _ENGLISH = UserLocale("en")
 _LINK = re.compile(r"https?://[^\s<]+[^<.,:;\"'\]\s]")
-"""What Discord takes for a link; within it nothing formats."""
+"""What Discord treats as a link. No Markdown applies inside it."""
 _TYPED = st.text(st.sampled_from(list("ab1. \n\\*_~`|>#-[]()<@!&:+/?=\"'é")), max_size=60) | st.text(
     CHARACTERS, max_size=60
 )
-_WORDS = _TYPED.filter(lambda typed: "://" not in typed)
+_WORDS = _TYPED.filter(lambda text: "://" not in text)
 _LINKED = st.lists(
     st.sampled_from(
         [
@@ -43,22 +43,28 @@ _FORMATS = frozenset("*_~`|>#-[]<@")
 
 
 def shown(markdown: str) -> str:
-    """What a reader of Discord sees of text that formats nothing: escapes taken away, links left as they are."""
-    seen, at = [], 0
-    while at < len(markdown):
-        link = _LINK.match(markdown, at)
-        if link is not None:
-            seen.append(link[0])
-            at = link.end()
-        elif markdown[at] == "\\" and at + 1 < len(markdown) and not markdown[at + 1].isalnum():
-            seen.append(markdown[at + 1])
-            at += 2
+    """Return the text that Discord displays, asserting that no unescaped Markdown is left outside links."""
+    characters, position = [], 0
+    while position < len(markdown):
+        url = _LINK.match(markdown, position)
+        if url is not None:
+            characters.append(url[0])
+            position = url.end()
+        elif (
+            markdown[position] == "\\"
+            and position + 1 < len(markdown)
+            and not markdown[position + 1].isalnum()
+        ):
+            characters.append(markdown[position + 1])
+            position += 2
         else:
-            within = markdown[at] == "-" and re.match(r"\w", markdown[at - 1 : at])
-            assert within or markdown[at] not in _FORMATS, f"{markdown[at]!r} formats at {at}: {markdown!r}"
-            seen.append(markdown[at])
-            at += 1
-    return "".join(seen)
+            is_inside_word = markdown[position] == "-" and re.match(r"\w", markdown[position - 1 : position])
+            assert is_inside_word or markdown[position] not in _FORMATS, (
+                f"{markdown[position]!r} formats at {position}: {markdown!r}"
+            )
+            characters.append(markdown[position])
+            position += 1
+    return "".join(characters)
 
 
 @given(_WORDS | _LINKED.map("".join))
@@ -70,9 +76,9 @@ def shown(markdown: str) -> str:
 @example("a\\")
 @example("\\*a\\*")
 def test_what_is_typed_comes_out_as_it_was(typed: str) -> None:
-    written = escaped(typed)
-    assert shown(written) == typed
-    assert not re.search(r"^\s*[0-9]+\.", written, re.MULTILINE), "no list of Discord's making"
+    formatted = escaped(typed)
+    assert shown(formatted) == typed
+    assert not re.search(r"^\s*[0-9]+\.", formatted, re.MULTILINE), "no numbered list is created"
 
 
 def test_what_only_looks_like_links_formats_nothing() -> None:
@@ -82,11 +88,10 @@ def test_what_only_looks_like_links_formats_nothing() -> None:
 
 @given(st.text(st.sampled_from(list("ab` \\*")), min_size=1, max_size=20))
 def test_code_ends_where_it_should(typed: str) -> None:
-    """A fence is longer than every run of ticks inside."""
-    written = DiscordMarkup().code(typed, UserLocale())
-    fence = re.match("`+", written)
+    formatted = DiscordMarkup().code(typed, UserLocale())
+    fence = re.match("`+", formatted)
     assert fence is not None
-    inner = written[len(fence[0]) : -len(fence[0])]
+    inner = formatted[len(fence[0]) : -len(fence[0])]
     assert inner.strip(" ") == typed.strip(" ")
     assert fence[0] not in re.findall("`+", inner)
 
@@ -95,28 +100,28 @@ def test_code_ends_where_it_should(typed: str) -> None:
 def test_nothing_typed_pings_wherever_it_stands(typed: str, before: str) -> None:
     text = verbatim(before + typed + " <@700000000000000001> @everyone <@&5>")
     blocks = (Heading(text), Paragraph(text), FieldList(((text, text),)), Table((text,), ((text,),)))
-    told = rendered(blocks, _ENGLISH)
-    assert told.pings == ()
-    for page in range(len(told.pages)):
-        assert dict(told.mentions.to_dict()) == {"parse": [], "users": [], "roles": []}
-        for part in components_of(told.view(page)):
+    message = rendered(blocks, _ENGLISH)
+    assert message.pings == ()
+    for page in range(len(message.pages)):
+        assert dict(message.mentions.to_dict()) == {"parse": [], "users": [], "roles": []}
+        for part in components_of(message.view(page)):
             assert not re.search(r"(?<!\\)<(@|#|t:|/)", part["content"])
 
 
 def test_who_is_meant_is_reached_and_nobody_else() -> None:
     ana, ben = AccountRef("discord", "", "700000000000000001"), AccountRef("slack", "T1", "U<@1>")
     blocks = (Paragraph(Text("{who} and {other}: {said}", who=ana, other=ben, said="<@700000000000000002>")),)
-    told = rendered(blocks, _ENGLISH)
-    assert dict(told.mentions.to_dict()) == {"parse": [], "users": [700000000000000001], "roles": []}
-    content = components_of(told.view())[0]["content"]
+    message = rendered(blocks, _ENGLISH)
+    assert dict(message.mentions.to_dict()) == {"parse": [], "users": [700000000000000001], "roles": []}
+    content = components_of(message.view())[0]["content"]
     assert content.count("<@7") == 1
     assert "<@1>" not in content
 
 
-@pytest.mark.parametrize("marks", ["\\" * 3999 + "*" * 20, "*" * 5000, "a" * 3999 + "*b"])
-def test_a_long_text_is_not_cut_within_an_escape(marks: str) -> None:
-    pages = rendered((Paragraph(verbatim(marks)),), _ENGLISH).pages
-    assert "".join(shown(str(part)) for page in pages for part in page.parts) == marks
+@pytest.mark.parametrize("text", ["\\" * 3999 + "*" * 20, "*" * 5000, "a" * 3999 + "*b"])
+def test_a_long_text_is_not_cut_within_an_escape(text: str) -> None:
+    pages = rendered((Paragraph(verbatim(text)),), _ENGLISH).pages
+    assert "".join(shown(str(part)) for page in pages for part in page.parts) == text
 
 
 def test_an_id_without_characters_is_nothing() -> None:
@@ -131,8 +136,8 @@ def test_a_channel_can_be_followed_on_its_own_platform() -> None:
     assert format_text(Text("{where}", where=thread), _ENGLISH, DiscordMarkup()) == "<#400000000000000009>"
     elsewhere = ChannelRef("slack", "T1", "C0123ABCD")
     assert format_text(Text("{where}", where=elsewhere), _ENGLISH, DiscordMarkup()) == "a channel on Slack"
-    odd = ChannelRef("discord", "3", "1> @everyone")
-    assert format_text(Text("{where}", where=odd), _ENGLISH, DiscordMarkup()) == r"\#1\> \@everyone"
+    malformed = ChannelRef("discord", "3", "1> @everyone")
+    assert format_text(Text("{where}", where=malformed), _ENGLISH, DiscordMarkup()) == r"\#1\> \@everyone"
 
 
 def test_a_channel_is_called_in_french_as_discord_calls_it() -> None:

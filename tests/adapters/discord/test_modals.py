@@ -1,4 +1,4 @@
-"""Forms as Discord shows them: what does not fit is said or kept, never lost."""
+"""Tests of modal rendering and submission, including content that exceeds Discord's limits."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ _ASSUMED = (("label", None), ("disabled", False))
 
 
 def above(form: Form) -> str:
-    """What stands above the fields."""
+    """Return the text above the modal's fields, after validating the modal."""
     body = modal(form).to_dict()
     assert request_schemas.modal(body) == []
-    return "\n".join(each["content"] for each in body["components"] if each["type"] == 10)
+    return "\n".join(component["content"] for component in body["components"] if component["type"] == 10)
 
 
 def fields(form: Form) -> dict[str, Any]:
     return {
-        each["component"]["custom_id"]: each
-        for each in modal(form).to_dict()["components"]
-        if each["type"] == 18
+        component["component"]["custom_id"]: component
+        for component in modal(form).to_dict()["components"]
+        if component["type"] == 18
     }
 
 
@@ -40,8 +40,10 @@ def test_a_form_alone_has_nothing_above() -> None:
 
 
 def test_fields_with_long_labels_that_differ_at_their_end_are_numbered() -> None:
-    asked = tuple(FormField(f"choice {end}", verbatim(f"{'The long way round ' * 3}{end}")) for end in "AB")
-    labels = [each["label"][:5] for each in fields(replace(FORM, fields=asked)).values()]
+    form_fields = tuple(
+        FormField(f"choice {end}", verbatim(f"{'The long way round ' * 3}{end}")) for end in "AB"
+    )
+    labels = [field["label"][:5] for field in fields(replace(FORM, fields=form_fields)).values()]
     assert labels == ["1. Th", "2. Th"]
 
 
@@ -51,11 +53,14 @@ def test_each_sort_of_field_has_its_component_filled_in() -> None:
         "New poll",
         "Which days suit you?",
     )
-    shown = fields(texts)
-    assert (shown["question"]["label"], shown["question"]["description"]) == ("Question", "In a few words.")
-    assert "description" not in shown["answers"]
+    modal_fields = fields(texts)
+    assert (modal_fields["question"]["label"], modal_fields["question"]["description"]) == (
+        "Question",
+        "In a few words.",
+    )
+    assert "description" not in modal_fields["answers"]
     date = {"type": 4, "required": False, "style": 1, "max_length": 300}
-    assert shown["closes"]["description"] == "Such as friday 15:00, or in 3 days."
+    assert modal_fields["closes"]["description"] == "Such as friday 15:00, or in 3 days."
     assert components(texts) == {
         "question": {"type": 4, "required": True, "style": 1, "max_length": 300, "value": "Tea?"},
         "answers": {"type": 4, "required": False, "style": 2, "max_length": 4000, "value": "Yes\nNo"},
@@ -69,10 +74,10 @@ def test_each_sort_of_field_has_its_component_filled_in() -> None:
             "default_values": [user("111")],
         },
     }
-    people = [user("111"), user("222")]
+    users = [user("111"), user("222")]
     optional = {"required": False, "min_values": 0}
     assert components(choices) == {
-        "guests": {"type": 5, **optional, "max_values": 25, "default_values": people},
+        "guests": {"type": 5, **optional, "max_values": 25, "default_values": users},
         "first": {"type": 3, "required": True, "min_values": 1, "max_values": 1, "options": days("tue")},
         "best": {"type": 21, "required": False, "options": days("tue")},
         "days": {"type": 22, **optional, "max_values": 3, "options": days("mon", "wed")},
@@ -84,10 +89,10 @@ def components(form: Form) -> dict[str, Any]:
     return {
         name: {
             key: value
-            for key, value in each["component"].items()
+            for key, value in label["component"].items()
             if key != "custom_id" and (key, value) not in _ASSUMED
         }
-        for name, each in fields(form).items()
+        for name, label in fields(form).items()
     }
 
 
@@ -96,20 +101,20 @@ def user(number: str) -> dict[str, Any]:
 
 
 def days(*chosen: str) -> list[dict[str, Any]]:
-    named = {"mon": "Monday", "tue": "Tuesday", "wed": "Wednesday"}
-    return [{"label": label, "value": value, "default": value in chosen} for value, label in named.items()]
+    labels = {"mon": "Monday", "tue": "Tuesday", "wed": "Wednesday"}
+    return [{"label": label, "value": value, "default": value in chosen} for value, label in labels.items()]
 
 
 def test_a_long_fault_is_said_in_full() -> None:
-    fault = Text("This cannot be: {why}", why="because of the tea " * 10)
-    form = replace(FORM, fields=(replace(QUESTION, fault=fault),), faults=(FieldError("question", fault),))
+    error = Text("This cannot be: {why}", why="because of the tea " * 10)
+    form = replace(FORM, fields=(replace(QUESTION, fault=error),), faults=(FieldError("question", error),))
     assert len(fields(form)["question"]["description"]) == limits.FIELD_ABOUT
     assert above(form).count("because of the tea") == 10
 
 
 def test_a_short_fault_stands_at_its_field_alone() -> None:
-    fault = Text("Name it.")
-    form = replace(FORM, fields=(replace(QUESTION, fault=fault),), faults=(FieldError("question", fault),))
+    error = Text("Name it.")
+    form = replace(FORM, fields=(replace(QUESTION, fault=error),), faults=(FieldError("question", error),))
     assert fields(form)["question"]["description"] == "Name it."
     assert above(form) == ""
 
@@ -121,18 +126,20 @@ def test_a_fault_of_no_field_is_said() -> None:
 def test_what_is_longer_than_a_field_takes_stays_in_the_draft() -> None:
     long = FormField("text", Text("text"), FieldType.LONG, value="x" * 5000, most=9000)
     form = replace(FORM, fields=(QUESTION, long))
-    assert list(fields(form)) == ["question"], "cut short, it would come back cut short"
+    assert list(fields(form)) == ["question"], "a truncated value would overwrite the draft"
     assert "5,000 characters" in above(form)
-    wrong = replace(long, fault=Text("Too long."))
-    assert list(fields(replace(form, fields=(wrong,)))) == ["text"]
+    invalid = replace(long, fault=Text("Too long."))
+    assert list(fields(replace(form, fields=(invalid,)))) == ["text"]
 
 
 @needs_contract
 def test_the_fullest_form_is_taken() -> None:
-    some = tuple(Suggestion(str(number), verbatim("x" * 200)) for number in range(25))
-    chosen = FormField("kind", Text("k" * 60), FieldType.MENU, hint=Text("a" * 200), value="3", choices=some)
+    choices = tuple(Suggestion(str(number), verbatim("x" * 200)) for number in range(25))
+    chosen = FormField(
+        "kind", Text("k" * 60), FieldType.MENU, hint=Text("a" * 200), value="3", choices=choices
+    )
     full = tuple(
-        replace(each, name=f"n{n}") for n, each in enumerate((QUESTION, QUESTION, chosen, chosen, chosen))
+        replace(field, name=f"n{n}") for n, field in enumerate((QUESTION, QUESTION, chosen, chosen, chosen))
     )
     for form in (
         replace(FORM, fields=full, title=Text("t" * 90)),
@@ -146,22 +153,22 @@ def test_the_fullest_form_is_taken() -> None:
 
 
 def test_what_comes_back_is_what_would_be_typed() -> None:
-    def label(**component: Any) -> dict[str, Any]:
+    def make_label(**component: Any) -> dict[str, Any]:
         return {"type": 18, "component": component}
 
-    came = [
+    submitted_components = [
         {"type": 10},
-        label(type=4, custom_id="due", value=""),
-        label(type=3, custom_id="kind", values=[]),
-        label(type=3, custom_id="poll", values=["P-1"]),
-        label(type=21, custom_id="best", value=None),
-        label(type=22, custom_id="days", values=["mon", "wed"]),
-        label(type=5, custom_id="who", values=["111", "222"]),
-        label(type=4, custom_id="odd", value=7),
-        label(type=4, value="nobody's"),
+        make_label(type=4, custom_id="due", value=""),
+        make_label(type=3, custom_id="kind", values=[]),
+        make_label(type=3, custom_id="poll", values=["P-1"]),
+        make_label(type=21, custom_id="best", value=None),
+        make_label(type=22, custom_id="days", values=["mon", "wed"]),
+        make_label(type=5, custom_id="who", values=["111", "222"]),
+        make_label(type=4, custom_id="odd", value=7),
+        make_label(type=4, value="nobody's"),
         "not a component",
     ]
-    assert submitted(came) == {
+    assert submitted(submitted_components) == {
         "due": "",
         "kind": "",
         "poll": "P-1",

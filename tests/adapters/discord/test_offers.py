@@ -1,4 +1,4 @@
-"""Questions, Undo, menus of commands and `/wg` on Discord."""
+"""Tests of confirmations, undo, command menus and `/wg` on Discord."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ async def test_undo_is_a_button_and_a_word(ana: Somebody) -> None:
     assert (await ana.uses("undo")).text.startswith("**Undone:** Buy tea.")
 
 
-async def test_any_line_can_be_typed_after_the_root(town: Town, ana: Somebody) -> None:
+async def test_any_line_can_be_typed_after_the_root(discord_bot: Town, ana: Somebody) -> None:
     assert "Posted:" in (await ana.uses("wg", line='/poll "Tea?"')).text
     assert "You voted **yes**." in (await ana.uses("wg", line="vote P-1 yes")).text
     assert "Tea?" in (await ana.uses("wg", line="p1")).text
     assert "waits for you" in (await ana.uses("wg")).text
-    ben = town.person("ben")
+    ben = discord_bot.person("ben")
     assert "Ben" in (await ana.uses("wg", line=f"member add <@{ben.number}> government")).text
 
 

@@ -1,4 +1,4 @@
-"""What Discord is told about our commands."""
+"""Tests of the application commands that are registered with Discord."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.adapters.discord.contract import faults, needs_contract
 from tests.support.parsing import SPECS
 
 DECLARED = declared(SPECS)
-TOLD = {each["name"]: each for each in DECLARED.payload}
+TOLD = {entry["name"]: entry for entry in DECLARED.payload}
 
 
 @needs_contract
@@ -24,7 +24,7 @@ def test_twelve_names_are_listed_and_one_for_any_line() -> None:
 
 
 def test_a_command_has_the_options_that_its_window_has() -> None:
-    options = {name: [option["name"] for option in each.get("options", ())] for name, each in TOLD.items()}
+    options = {name: [option["name"] for option in entry.get("options", ())] for name, entry in TOLD.items()}
     assert options["poll"] == ["question", "options", "method", "closes", "secret", "advisory", "mention"]
     assert options["vote"] == ["poll", "choice", "reason"]
     assert options["help"] == ["topic"]
@@ -32,13 +32,14 @@ def test_a_command_has_the_options_that_its_window_has() -> None:
 
 
 def test_nothing_that_is_said_of_a_command_is_cut_short() -> None:
-    said = [each for top in TOLD.values() for each in (top, *top.get("options", ()))]
-    assert [each["name"] for each in said if "…" in str(each)] == []
+    entries = [entry for command in TOLD.values() for entry in (command, *command.get("options", ()))]
+    assert [entry["name"] for entry in entries if "…" in str(entry)] == []
 
 
 def test_each_language_has_descriptions_in_discord() -> None:
-    spoken = sorted(locale for locale in _LOCALES if find_language(locale))
-    for top in DECLARED.payload:
+    supported = sorted(locale for locale in _LOCALES if find_language(locale))
+    for command in DECLARED.payload:
         assert (
-            sorted(top["description_localizations" if top["type"] == 1 else "name_localizations"]) == spoken
+            sorted(command["description_localizations" if command["type"] == 1 else "name_localizations"])
+            == supported
         )

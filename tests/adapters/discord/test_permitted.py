@@ -1,4 +1,4 @@
-"""Whether messages can be posted in the homes: `convenor check` says it, and how to mend what is wrong."""
+"""Tests of the channel permission problems and remedies that `convenor check` reports."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.interaction import ADMINISTRATOR, SEND, VIEW
+from adapters.discord.interaction import SEND, VIEW
 from adapters.discord.permissions import HISTORY, IN_THREADS, THREADS
 from bot.addresses import ChannelRef
 from tests.adapters.discord import payloads
@@ -19,9 +19,8 @@ from tests.support.program import convenor
 
 __all__ = ["discord"]
 
-ME, ROLE, OTHER = payloads.APP, "900000000000000001", "900000000000000002"
+ME, ROLE = payloads.APP, "900000000000000001"
 TEA = ChannelRef("discord", payloads.GUILD, payloads.HOME)
-BITS = (ADMINISTRATOR, VIEW, SEND, HISTORY, THREADS, IN_THREADS)
 
 
 def role(number: str, *bits: int) -> dict[str, Any]:
@@ -52,12 +51,9 @@ def channel(*overwrites: dict[str, Any], number: str = payloads.HOME, kind: int 
     }
 
 
-# What is said
-
-
 @pytest.fixture
 def server(discord: Discord) -> Discord:
-    """Everybody may do what we need there."""
+    """A guild in which @everyone has all the permissions that the bot needs."""
     discord.guild["roles"] = [role(payloads.GUILD, VIEW, SEND, HISTORY, THREADS, IN_THREADS), role(ROLE)]
     discord.channels = [channel()]
     discord.roles[ME] = [ROLE]
@@ -70,7 +66,7 @@ async def test_homes_that_are_well(server: Discord) -> None:
 
 
 @pytest.mark.parametrize(
-    ("overwrites", "said", "mend"),
+    ("overwrites", "expected", "remedy"),
     [
         ([overwrite(payloads.GUILD, deny=SEND)], "Send Messages is denied", "allow Convenor: Send Messages."),
         ([overwrite(payloads.GUILD, deny=VIEW)], "View Channel and Send Messages", "View Channel, Send Mess"),
@@ -81,24 +77,24 @@ async def test_homes_that_are_well(server: Discord) -> None:
     ],
 )
 async def test_what_a_channel_denies(
-    server: Discord, overwrites: list[dict[str, Any]], said: str, mend: str
+    server: Discord, overwrites: list[dict[str, Any]], expected: str, remedy: str
 ) -> None:
     server.channels = [channel(*overwrites)]
-    findings = await platform(server).check([TEA])
-    about = [each for each in findings if "#tea" in each.about or "homes" in each.about]
-    assert any(said in each.found for each in about)
-    assert any(mend in each.mend for each in about)
-    assert bool(mend) is any(each.mend for each in about)
+    results = await platform(server).check([TEA])
+    relevant = [result for result in results if "#tea" in result.about or "homes" in result.about]
+    assert any(expected in result.found for result in relevant)
+    assert any(remedy in result.mend for result in relevant)
+    assert bool(remedy) is any(result.mend for result in relevant)
 
 
 async def test_channels_and_servers_that_are_not_there(server: Discord) -> None:
-    gone = ChannelRef("discord", payloads.GUILD, "400000000000000099")
-    said = await found(server, TEA, gone)
-    assert "channel 400000000000000099 in “Working groups”: it is no longer there" in said
-    assert "/group home" in said
-    elsewhere = ChannelRef("discord", "300000000000000099", payloads.HOME)
-    said = await found(server, TEA, elsewhere)
-    assert "server 300000000000000099: Convenor is not in it Invite it again" in said
+    deleted = ChannelRef("discord", payloads.GUILD, "400000000000000099")
+    report = await found(server, TEA, deleted)
+    assert "channel 400000000000000099 in “Working groups”: it is no longer there" in report
+    assert "/group home" in report
+    other_guild_channel = ChannelRef("discord", "300000000000000099", payloads.HOME)
+    report = await found(server, TEA, other_guild_channel)
+    assert "server 300000000000000099: Convenor is not in it Invite it again" in report
     server.channels = [channel(kind=15)]
     assert "posted in each of 1" in await found(server, TEA), "a forum"
 
@@ -107,7 +103,7 @@ POST = "400000000000000051"
 
 
 @pytest.mark.parametrize(
-    ("post", "overwrites", "said"),
+    ("post", "overwrites", "expected"),
     [
         (payloads.post(POST, payloads.HOME), [overwrite(ME, deny=SEND)], "posted in each of 1"),
         (
@@ -120,15 +116,14 @@ POST = "400000000000000051"
     ],
 )
 async def test_posts_in_forums(
-    server: Discord, post: dict[str, Any] | None, overwrites: list[dict[str, Any]], said: str
+    server: Discord, post: dict[str, Any] | None, overwrites: list[dict[str, Any]], expected: str
 ) -> None:
-    """They are not among the channels of a server, and what counts is what their forum allows."""
     server.channels = [channel(*overwrites, kind=15), *([post] if post else [])]
-    assert said in await found(server, ChannelRef("discord", payloads.GUILD, POST))
+    assert expected in await found(server, ChannelRef("discord", payloads.GUILD, POST))
 
 
 @pytest.mark.parametrize(
-    ("fault", "said"),
+    ("fault", "expected"),
     [
         (Fault("/guilds", 503, body={"message": "no", "code": 0}), "it cannot be asked about"),
         (Fault("/guilds", 403, body={"message": "Missing Access", "code": 50001}), "Convenor is not in it"),
@@ -139,18 +134,20 @@ async def test_posts_in_forums(
         (Fault("/guilds", 200, body={"odd": True}), "cannot be understood"),
     ],
 )
-async def test_a_discord_that_does_not_tell(server: Discord, fault: Fault, said: str) -> None:
+async def test_a_discord_that_does_not_tell(server: Discord, fault: Fault, expected: str) -> None:
     server.faults.append(fault)
-    told = await found(server, TEA)
-    assert said in told
-    assert "it knows all of ours" in told or "it does not know" in told, "the rest is told all the same"
+    report = await found(server, TEA)
+    assert expected in report
+    assert "it knows all of ours" in report or "it does not know" in report, "the other checks still run"
 
 
 @pytest.mark.slow
-async def test_the_program_looks_at_the_homes_of_its_database(town: Town, tmp_path: Path) -> None:
-    await town.person("ana", administrator=True).uses("group create", name="Tea")
-    given = {"DISCORD_TOKEN": town.discord.token, "CONVENOR_DISCORD_API_URL": town.discord.base}
-    checked = await asyncio.to_thread(convenor, "check", "--database", town.url, folder=tmp_path, **given)
+async def test_the_program_looks_at_the_homes_of_its_database(discord_bot: Town, tmp_path: Path) -> None:
+    await discord_bot.person("ana", administrator=True).uses("group create", name="Tea")
+    given = {"DISCORD_TOKEN": discord_bot.discord.token, "CONVENOR_DISCORD_API_URL": discord_bot.discord.base}
+    checked = await asyncio.to_thread(
+        convenor, "check", "--database", discord_bot.url, folder=tmp_path, **given
+    )
     assert "a Convenor is running" in checked.stdout
     assert f"Discord's channel {payloads.HOME} in “Working groups”: it is no longer there" in checked.stdout
     assert checked.stderr == ""

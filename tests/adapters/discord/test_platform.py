@@ -1,4 +1,4 @@
-"""What `convenor check` says of Discord, and how many connections there are."""
+"""Tests of Discord's configuration checks, command sync and reconnection."""
 
 from __future__ import annotations
 
@@ -28,55 +28,56 @@ from tests.support.program import convenor
 
 @pytest.fixture
 async def discord() -> AsyncIterator[Discord]:
-    double = Discord()
-    await double.start()
-    yield double
-    await double.stop()
-    assert double.wrong == []
+    server = Discord()
+    await server.start()
+    yield server
+    await server.stop()
+    assert server.wrong == []
 
 
 def platform(discord: Discord, **more: str) -> DiscordPlatform[Any]:
-    given: dict[str, Any] = {
+    environment: dict[str, Any] = {
         "DISCORD_TOKEN": discord.token,
         "CONVENOR_DISCORD_API_URL": discord.base,
         "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{discord.port}/gateway",
         **more,
     }
-    return DiscordPlatform(Settings(**given), SPECS, OffsetClock(), pauses=(0.05, 1.0))
+    return DiscordPlatform(Settings(**environment), SPECS, OffsetClock(), pauses=(0.05, 1.0))
 
 
 async def found(discord: Discord, *homes: ChannelRef, **more: str) -> str:
-    findings = await platform(discord, **more).check(homes)
-    return "\n".join(f"{each.about}: {each.found} {each.mend}" for each in findings)
+    """Run the platform's checks and return the results as text."""
+    results = await platform(discord, **more).check(homes)
+    return "\n".join(f"{result.about}: {result.found} {result.mend}" for result in results)
 
 
-# What is wrong, and how to mend it
+# Configuration checks
 
 
 async def test_a_token_that_discord_refuses(discord: Discord) -> None:
-    said = await found(discord, DISCORD_TOKEN="not-the-token")
-    assert "Discord refuses DISCORD_TOKEN" in said
-    assert "discord.com/developers" in said
-    assert "not-the-token" not in said
+    report = await found(discord, DISCORD_TOKEN="not-the-token")
+    assert "Discord refuses DISCORD_TOKEN" in report
+    assert "discord.com/developers" in report
+    assert "not-the-token" not in report
 
 
 async def test_a_discord_that_cannot_be_reached(discord: Discord) -> None:
-    said = await found(discord, CONVENOR_DISCORD_API_URL="http://127.0.0.1:1")
-    assert "Discord cannot be reached" in said
+    report = await found(discord, CONVENOR_DISCORD_API_URL="http://127.0.0.1:1")
+    assert "Discord cannot be reached" in report
 
 
 async def test_commands_that_discord_was_not_told_of_yet(discord: Discord) -> None:
-    said = await found(discord)
-    assert "the token is that of convenor" in said
-    assert f"client_id={payloads.APP}" in said
-    assert "it does not know Make action, action" in said
-    assert "convenor run" in said
+    report = await found(discord)
+    assert "the token is that of convenor" in report
+    assert f"client_id={payloads.APP}" in report
+    assert "it does not know Make action, action" in report
+    assert "convenor run" in report
 
 
 async def test_commands_that_are_as_they_should_be(discord: Discord) -> None:
-    discord.commands = [payloads.command(each, number) for number, each in enumerate(DECLARED.payload)]
-    for each in discord.commands:  # Discord leaves out what means nothing.
-        for option in each.get("options", []):
+    discord.commands = [payloads.command(command, number) for number, command in enumerate(DECLARED.payload)]
+    for command in discord.commands:  # Discord omits empty and default values.
+        for option in command.get("options", []):
             for name in ("required", "options"):
                 if not option.get(name):
                     option.pop(name, None)
@@ -84,17 +85,19 @@ async def test_commands_that_are_as_they_should_be(discord: Discord) -> None:
 
 
 async def test_commands_that_differ(discord: Discord) -> None:
-    known = {each["name"]: payloads.command(each, 1) for each in DECLARED.payload}
-    del known["remind"]
-    known["poll"] = {**known["poll"], "description": "What it said before."}
-    known["tea"] = {**known["inbox"], "name": "tea"}
-    discord.commands = list(known.values())
-    said = await found(discord)
-    assert "it does not know remind; it knows tea, which we do not have; it knows other forms of poll" in said
+    registered = {command["name"]: payloads.command(command, 1) for command in DECLARED.payload}
+    del registered["remind"]
+    registered["poll"] = {**registered["poll"], "description": "What it said before."}
+    registered["tea"] = {**registered["inbox"], "name": "tea"}
+    discord.commands = list(registered.values())
+    report = await found(discord)
+    assert (
+        "it does not know remind; it knows tea, which we do not have; it knows other forms of poll" in report
+    )
 
 
 @pytest.mark.parametrize(
-    ("sent_to", "more", "said"),
+    ("endpoint_url", "overrides", "expected"),
     [
         (None, {}, ""),
         ("https://tea.example/x", {}, "Remove Interactions Endpoint URL"),
@@ -117,32 +120,32 @@ async def test_commands_that_differ(discord: Discord) -> None:
     ],
 )
 async def test_where_interactions_are_sent(
-    discord: Discord, sent_to: str | None, more: dict[str, str], said: str
+    discord: Discord, endpoint_url: str | None, overrides: dict[str, str], expected: str
 ) -> None:
-    discord.application["interactions_endpoint_url"] = sent_to
-    told = await found(discord, **more)
-    assert said in told
-    assert ("interactions" in told) is (bool(more) or sent_to is not None)
+    discord.application["interactions_endpoint_url"] = endpoint_url
+    report = await found(discord, **overrides)
+    assert expected in report
+    assert ("interactions" in report) is (bool(overrides) or endpoint_url is not None)
 
 
 def test_what_makes_a_difference() -> None:
-    ours = {"type": 1, "name": "me", "description": "Me", "contexts": [0, 1], "options": []}
-    alike = {"id": "1", "name": "me", "type": 1, "description": "Me", "contexts": [1, 0], "nsfw": False}
-    assert differences([ours], [alike]) == ""
+    local = {"type": 1, "name": "me", "description": "Me", "contexts": [0, 1], "options": []}
+    registered = {"id": "1", "name": "me", "type": 1, "description": "Me", "contexts": [1, 0], "nsfw": False}
+    assert differences([local], [registered]) == ""
     for changed in (
         {"description": "You"},
         {"contexts": [0]},
         {"default_member_permissions": "0"},
         {"options": [{"type": 3, "name": "x", "description": "x"}]},
     ):
-        assert differences([ours], [{**alike, **changed}]) == "it knows other forms of me"
+        assert differences([local], [{**registered, **changed}]) == "it knows other forms of me"
     menu = {"type": 2, "name": "me"}
-    assert differences([ours], [menu]) == "it does not know me; it knows me, which we do not have"
+    assert differences([local], [menu]) == "it does not know me; it knows me, which we do not have"
 
 
 async def test_convenor_check_says_it(discord: Discord, tmp_path: Path) -> None:
-    given = {"DISCORD_TOKEN": "wrong", "CONVENOR_DISCORD_API_URL": discord.base}
-    checked = await asyncio.to_thread(convenor, "check", folder=tmp_path, **given)
+    environment = {"DISCORD_TOKEN": "wrong", "CONVENOR_DISCORD_API_URL": discord.base}
+    checked = await asyncio.to_thread(convenor, "check", folder=tmp_path, **environment)
     assert checked.returncode != 0
     assert "Discord refuses DISCORD_TOKEN" in checked.stdout + checked.stderr
     assert "Traceback" not in checked.stderr
@@ -152,12 +155,12 @@ async def test_convenor_check_says_it(discord: Discord, tmp_path: Path) -> None:
 
 
 async def lives(discord: Discord, url: str, connections: int, told: int = 1, **more: str) -> None:
-    """It connects so often, and answers; Discord is told of the commands so often."""
-    wired = platform(discord, **more)
-    app = build(url, {"discord": wired.gateway}, clock=OffsetClock())
+    """Run the bot, and wait for this many connections, a response and this many command syncs."""
+    discord_platform = platform(discord, **more)
+    app = build(url, {"discord": discord_platform.gateway}, clock=OffsetClock())
     await app.serve()
     services = Services(engine=app.engine, vault=Kept(), clock=OffsetClock(), serve=_nowhere)
-    task = asyncio.create_task(wired.run(services))
+    task = asyncio.create_task(discord_platform.run(services))
     try:
         connected = asyncio.create_task(
             discord.until(lambda: discord.identified + discord.resumed >= connections)
@@ -169,9 +172,11 @@ async def lives(discord: Discord, url: str, connections: int, told: int = 1, **m
         await connected
         ana = Somebody(discord, "ana", "700000000000000001", administrator=True)
         assert "Tea is ready." in (await ana.uses("group create", name="Tea")).text
-        telling = "PUT", f"/applications/{payloads.APP}/commands"
+        sync_request = "PUT", f"/applications/{payloads.APP}/commands"
         await discord.until(
-            lambda: [(each.method, each.path) for each in discord.requests].count(telling) == told
+            lambda: (
+                [(request.method, request.path) for request in discord.requests].count(sync_request) == told
+            )
         )
     finally:
         task.cancel()
@@ -181,11 +186,11 @@ async def lives(discord: Discord, url: str, connections: int, told: int = 1, **m
 
 
 def _nowhere(method: str, path: str, serve: Any) -> None:
-    raise AssertionError("nothing is served over HTTP here")
+    raise AssertionError("no HTTP route is expected in gateway mode")
 
 
 @pytest.mark.parametrize(
-    ("code", "said"),
+    ("code", "expected"),
     [
         (4004, "Copy it again"),
         (4011, "how many connections it needs"),
@@ -194,18 +199,21 @@ def _nowhere(method: str, path: str, serve: Any) -> None:
     ],
 )
 async def test_a_connection_that_discord_ends_until_something_is_done(
-    discord: Discord, story_url: str, code: int, said: str
+    discord: Discord, story_url: str, code: int, expected: str
 ) -> None:
-    """It says what to do, stays there, and is back by itself."""
     app = build(story_url, {}, clock=OffsetClock())
-    wrong: dict[str, Callable[[], Awaitable[str]]] = {}
+    readiness_checks: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
-        engine=app.engine, vault=Kept(), clock=OffsetClock(), serve=_nowhere, report=wrong.__setitem__
+        engine=app.engine,
+        vault=Kept(),
+        clock=OffsetClock(),
+        serve=_nowhere,
+        report=readiness_checks.__setitem__,
     )
     discord.refuses = code
     running = asyncio.create_task(platform(discord).run(services))
     await discord.until(lambda: discord.refused > 1 or running.done())
-    assert said in await wrong["discord"]()
+    assert expected in await readiness_checks["discord"]()
     discord.refuses = 0
     await discord.until(lambda: discord.identified > 0 or running.done())
     assert not running.done()
@@ -215,7 +223,6 @@ async def test_a_connection_that_discord_ends_until_something_is_done(
 
 
 async def test_connections_that_are_ended_for_now(discord: Discord, story_url: str) -> None:
-    """They are taken up again, or others are begun."""
     discord.hangs_up = [1000, 4000, 4007, 4009]
     await lives(discord, story_url, 5)
 
@@ -224,7 +231,7 @@ async def test_connections_that_are_ended_for_now(discord: Discord, story_url: s
 async def test_commands_that_discord_takes_only_later_keep_nobody_waiting(
     discord: Discord, story_url: str
 ) -> None:
-    """It allows so many a day, and may be in trouble itself."""
+    """Discord limits command updates per day, and may have an outage."""
     limited = {"message": "You are being rate limited.", "retry_after": 1.5, "global": False}
     discord.faults += [
         Fault("/applications", 429, headers={"Via": "1.1 google"}, body=limited, method="PUT"),

@@ -1,4 +1,4 @@
-"""One connection serves up to 2,500 servers. For more, Discord asks for several: shards."""
+"""Tests of sharding. One gateway connection serves up to 2,500 guilds."""
 
 from __future__ import annotations
 
@@ -14,45 +14,49 @@ from tests.adapters.discord.users import Heard, Somebody, text_of
 SERVERS = 2600
 
 
-async def types(town: Town, who: Somebody, guild: str, line: str) -> str:
-    """In a channel of that server, which has the server's id."""
+async def types(discord_bot: Town, who: Somebody, guild: str, line: str) -> str:
+    """Run a `/wg` line in the guild's channel that has the same id as the guild."""
     data = {"id": "1", "name": "wg", "type": 1, "options": [{"name": "line", "type": 3, "value": line}]}
     payload = payloads.interaction(2, data, who.user, administrator=True)
     payload |= {"guild_id": guild, "channel_id": guild, "channel": payload["channel"] | {"id": guild}}
-    return Heard(await town.discord.interact(payload, "APIChatInputApplicationCommandInteraction")).text
+    return Heard(
+        await discord_bot.discord.interact(payload, "APIChatInputApplicationCommandInteraction")
+    ).text
 
 
 async def test_a_bot_that_outgrows_one_connection_opens_more(
-    town: Town, monkeypatch: pytest.MonkeyPatch
+    discord_bot: Town, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async def at_once(*given: Any, **more: Any) -> None:
-        """Discord wants five seconds between two connections."""
+    async def skip_identify_delay(*args: Any, **kwargs: Any) -> None:
+        """Skip the five seconds that Discord requires between two connections."""
 
-    monkeypatch.setattr(discord.Client, "before_identify_hook", at_once)
-    double, ana = town.discord, town.person("ana")
-    double.checks = False  # For so many servers it takes longer than all the rest.
-    double.other_guilds = [str((1_000_000 + number) << 22) for number in range(SERVERS)]
-    double.shards = 3
-    await double.lines[-1].socket.close(code=4011)  # "Sharding required"
-    await double.until(
-        lambda: sorted(line.shard for line in double.lines) == [0, 1, 2] and double.identified == 4
-    )
-    double.checks = True
-
-    last = {double.shard_of(guild): guild for guild in double.other_guilds}
-    for shard, guild in last.items():
-        assert f"Tea{shard} is ready." in await types(town, ana, guild, f"group create Tea{shard}")
-        assert "Posted:" in await types(town, ana, guild, f'poll open "Question{shard}?"')
-        assert any(
-            each["channel_id"] == guild and f"Question{shard}?" in text_of(each)
-            for each in double.messages.values()
+    monkeypatch.setattr(discord.Client, "before_identify_hook", skip_identify_delay)
+    server, ana = discord_bot.discord, discord_bot.person("ana")
+    server.checks = False  # Validating this many guilds would dominate the run time.
+    server.other_guilds = [str((1_000_000 + number) << 22) for number in range(SERVERS)]
+    server.shards = 3
+    await server.lines[-1].socket.close(code=4011)  # "Sharding required"
+    await server.until(
+        lambda: (
+            sorted(connection.shard for connection in server.lines) == [0, 1, 2] and server.identified == 4
         )
-    assert (await ana.uses("inbox", private=True)).text, "private conversations come on the first"
+    )
+    server.checks = True
 
-    # One of them is cut, and gets what it has missed.
-    (cut,) = (line for line in double.lines if line.shard == 1)
-    double.lines.remove(cut)
-    await cut.socket.close(code=4000)
+    last = {server.shard_of(guild): guild for guild in server.other_guilds}
     for shard, guild in last.items():
-        assert f"Question{shard}?" in await types(town, ana, guild, "poll list")
-    assert (double.identified, double.resumed) == (4, 1)
+        assert f"Tea{shard} is ready." in await types(discord_bot, ana, guild, f"group create Tea{shard}")
+        assert "Posted:" in await types(discord_bot, ana, guild, f'poll open "Question{shard}?"')
+        assert any(
+            message["channel_id"] == guild and f"Question{shard}?" in text_of(message)
+            for message in server.messages.values()
+        )
+    assert (await ana.uses("inbox", private=True)).text, "direct messages arrive on shard 0"
+
+    # A dropped shard resumes and receives the events that it missed.
+    (dropped,) = (connection for connection in server.lines if connection.shard == 1)
+    server.lines.remove(dropped)
+    await dropped.socket.close(code=4000)
+    for shard, guild in last.items():
+        assert f"Question{shard}?" in await types(discord_bot, ana, guild, "poll list")
+    assert (server.identified, server.resumed) == (4, 1)

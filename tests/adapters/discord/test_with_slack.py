@@ -1,4 +1,4 @@
-"""A group on Discord, and somebody who is also in Slack: one bot on both, each on its wire."""
+"""Tests of one bot on Discord and Slack, with a member who uses both."""
 
 from __future__ import annotations
 
@@ -20,30 +20,32 @@ async def test_one_person_is_on_both(story_url: str) -> None:
     workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     gateways: dict[str, Gateway] = {"slack": SlackGateway(workspaces, RateLimiter(0.0))}
-    town = Town(discord, story_url, Kept(), TownClock(), gateways)
-    await town.starts()
-    assert town.app is not None
-    async with beside(slack, workspaces, town.app) as rig:
-        ana, ben = town.person("ana", administrator=True), town.person("ben")
+    discord_bot = Town(discord, story_url, Kept(), TownClock(), gateways)
+    await discord_bot.starts()
+    assert discord_bot.app is not None
+    async with beside(slack, workspaces, discord_bot.app) as rig:
+        ana, ben = discord_bot.person("ana", administrator=True), discord_bot.person("ben")
         await ana.uses("group create", name="Tea")
         await ben.uses("join", stakeholder="government")
         ben_in_slack = member(slack, rig.deliver, "ben")
-        made = (await ben_in_slack.types("member link")).words
-        code = made.split("/wg member link ")[1][:14]
+        link_reply = (await ben_in_slack.types("member link")).words
+        code = link_reply.split("/wg member link ")[1][:14]
 
         asked = await ben.uses("member link", code=code)
         assert ben_in_slack.id in asked.text
         joined = await ben.presses("Join them", asked.data)
         assert "are linked" in joined.text
         assert joined.data["flags"] & 64
-        used = "is linked with you"
-        await slack.until(lambda: any(used in one.words for one in ben_in_slack.heard()), used)
+        linked_notice = "is linked with you"
+        await slack.until(
+            lambda: any(linked_notice in message.words for message in ben_in_slack.heard()), linked_notice
+        )
 
         await ana.uses("poll", question="Adopt?")
-        card = await town.shows("Adopt?")
+        card = await discord_bot.shows("Adopt?")
         assert "You voted" in (await ben_in_slack.types("poll vote P-1 yes group:Tea")).words
         assert "Changed: you now vote **no**." in (await ben.presses("No", card)).text
-    await town.stops()
+    await discord_bot.stops()
     await workspaces.close()
     await slack.stop()
     await discord.stop()

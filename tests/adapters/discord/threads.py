@@ -1,4 +1,4 @@
-"""Threads of the Discord of the tests: started from a message, put away, closed, deleted, or not allowed at all."""
+"""Thread state of the fake Discord server: created, archived, locked and deleted threads."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _TWICE: Answer = {"message": "A thread has already been created for this message
 
 @dataclass(slots=True)
 class Threads:
-    """By the id of the message from which each was started. `archived` may hold posts of forums, too."""
+    """Threads, keyed by the id of their starter message. `archived` may also contain forum posts."""
 
     known: dict[str, dict[str, Any]] = field(default_factory=dict)
     archived: set[str] = field(default_factory=set)
@@ -25,6 +25,7 @@ class Threads:
     deleted: set[str] = field(default_factory=set)
 
     def start(self, channel: str, message: str, body: dict[str, Any], *, there: bool) -> Answer:
+        """Start a thread from a message."""
         if not there:
             return _NO_MESSAGE
         if message in self.known:
@@ -33,10 +34,12 @@ class Threads:
         return self.known[message], 201
 
     def delete(self, number: str) -> None:
+        """Delete a thread."""
         del self.known[number]
         self.deleted.add(number)
 
     def open(self, number: str, body: dict[str, Any]) -> Answer:
+        """Handle a request to unarchive a thread, which fails if it is locked."""
         if number not in self.known and number not in self.archived:
             return _NO_CHANNEL
         if number in self.locked:
@@ -46,7 +49,7 @@ class Threads:
         return self.known.get(number) or payloads.post(number, payloads.HOME), 200
 
     def refuses(self, method: str, channel: str) -> Answer | None:
-        """What a message in a channel meets, where that is a thread."""
+        """Return the error response for a message request in a thread, if any. Posting unarchives the thread."""
         if channel in self.deleted:
             return _NO_CHANNEL
         if method == "GET":

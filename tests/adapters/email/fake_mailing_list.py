@@ -1,4 +1,4 @@
-"""A small mailing list: it sends what it gets to everybody on it, with or without the writer in `From`."""
+"""A fake mailing list that archives each post and forwards it to Convenor."""
 
 from __future__ import annotations
 
@@ -17,7 +17,12 @@ LIST = "dnswg@example.org"
 
 @dataclass(slots=True)
 class MailingList:
-    """`hides`: it puts its own address into `From`, as many do since DMARC. `archive`: all posts."""
+    """A mailing list with a public archive.
+
+    Attributes:
+        rewrites_from: Whether the list puts its own address in `From`, as many do because of DMARC.
+        archive: All posts, oldest first.
+    """
 
     office: PostOffice
     hides: bool = False
@@ -28,21 +33,21 @@ class MailingList:
         self.office.site.letters.mailboxes[LIST] = self.takes
 
     async def takes(self, raw: bytes) -> None:
-        mail = message_from_bytes(raw, policy=default)
-        assert isinstance(mail, EmailMessage)
-        name, address = parseaddr(str(mail["From"]))
-        mail["List-Id"], mail["Precedence"] = "<dnswg.example.org>", "list"
-        mail["List-Post"] = f"<mailto:{LIST}>"
+        email = message_from_bytes(raw, policy=default)
+        assert isinstance(email, EmailMessage)
+        name, address = parseaddr(str(email["From"]))
+        email["List-Id"], email["Precedence"] = "<dnswg.example.org>", "list"
+        email["List-Post"] = f"<mailto:{LIST}>"
         if self.hides:
-            del mail["Reply-To"]
-            mail["Reply-To"] = f"{LIST}, {name} <{address}>"
-            mail.replace_header("From", f"{name} via Dnswg <{LIST}>")
-        self.archive.append(mail)
+            del email["Reply-To"]
+            email["Reply-To"] = f"{LIST}, {name} <{address}>"
+            email.replace_header("From", f"{name} via Dnswg <{LIST}>")
+        self.archive.append(email)
         self._news.set()
-        await self.office.site.letters.mailboxes[US](mail.as_bytes())
+        await self.office.site.letters.mailboxes[US](email.as_bytes())
 
     async def post(self, number: int) -> EmailMessage:
-        """The post with this number, once it is there."""
+        """Wait for the post with this 1-based number, and return it."""
         async with asyncio.timeout(PATIENCE):
             while len(self.archive) < number:
                 self._news.clear()
@@ -50,12 +55,12 @@ class MailingList:
         return self.archive[number - 1]
 
     async def hears(self, who: str, text: str, to: EmailMessage | None = None) -> None:
-        """Somebody writes to the list."""
-        mail = EmailMessage(default)
-        mail["From"], mail["To"] = who, LIST
-        mail["Subject"] = f"Re: {to['Subject']}" if to else "Something else"
+        """Send a post to the list."""
+        email = EmailMessage(default)
+        email["From"], email["To"] = who, LIST
+        email["Subject"] = f"Re: {to['Subject']}" if to else "Something else"
         if to is not None:
-            mail["In-Reply-To"] = str(to["Message-ID"])
-        mail["Message-ID"] = f"<{len(self.archive)}@people.example>"
-        mail.set_content(text)
-        await self.office.posts(mail, LIST)
+            email["In-Reply-To"] = str(to["Message-ID"])
+        email["Message-ID"] = f"<{len(self.archive)}@people.example>"
+        email.set_content(text)
+        await self.office.posts(email, LIST)

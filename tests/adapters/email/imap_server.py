@@ -1,4 +1,4 @@
-"""A real mailbox on this machine, which Convenor reads, and people who answer its e-mails."""
+"""A loopback IMAP server for Convenor's mailbox, with helpers for replying to its emails."""
 
 from __future__ import annotations
 
@@ -40,26 +40,30 @@ _CONNECTIONS: set[object] = set()
 
 @dataclass(slots=True)
 class PostOffice:
-    """Everybody's e-mails go to one SMTP server. What is for Convenor lies in its mailbox."""
+    """A loopback SMTP server and the IMAP mailbox to which it delivers Convenor's email."""
 
     site: Site
     url: str
     _inbox: MailboxData
 
     async def replies(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
-        """Writes it, and sends it."""
-        mail = self.reply(to, text, **headers)
-        await self.posts(mail)
-        return mail
+        """Compose a reply, send it by SMTP and return it."""
+        email = self.reply(to, text, **headers)
+        await self.posts(email)
+        return email
 
     async def arrives(self, mail: EmailMessage) -> None:
-        """In the mailbox, by another way than our mail server."""
+        """Put an email directly into the mailbox, bypassing SMTP."""
         await self.site.letters.mailboxes[US](mail.as_bytes())
 
     def reply(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
-        """An answer as people write it. `headers`: others than usual, with `_` for `-`; empty for none."""
-        mail = EmailMessage(default)
-        given = {
+        """Compose a top-posted reply that quotes the original.
+
+        `headers` overrides the default headers. Write `_` for `-` in a name, and pass an empty value to
+        omit a header.
+        """
+        email = EmailMessage(default)
+        all_headers = {
             "From": str(to["To"]),
             "To": US,
             "Subject": f"Re: {to['Subject']}",
@@ -67,19 +71,19 @@ class PostOffice:
             "In-Reply-To": str(to["Message-ID"]),
             **{name.replace("_", "-"): value for name, value in headers.items()},
         }
-        for name, value in given.items():
+        for name, value in all_headers.items():
             if value:
-                mail[name] = value
+                email[name] = value
         quoted = "".join(f"> {line}\n" for line in str(to.get_body(("plain",))).splitlines())
-        mail.set_content(f"{text}\n\nOn Tue, Convenor <{US}> wrote:\n{quoted}")
-        return mail
+        email.set_content(f"{text}\n\nOn Tue, Convenor <{US}> wrote:\n{quoted}")
+        return email
 
     async def posts(self, mail: EmailMessage | bytes, to: str = US) -> None:
         port = self.site.letters.port
         await send(mail, sender="somebody@home.example", recipients=[to], hostname="127.0.0.1", port=port)
 
     async def answer(self) -> EmailMessage:
-        """The next e-mail that somebody gets."""
+        """Wait for the next outgoing email, and return it."""
         async with asyncio.timeout(PATIENCE):
             async for _ in self._changes():
                 await self.site.settles()
@@ -88,20 +92,20 @@ class PostOffice:
         return await self.site.letters.next()
 
     async def holds(self, *subjects: str) -> None:
-        """Waits until just these lie in the mailbox, unread. Then what Convenor answers has gone."""
-        left: list[str] | None = None
+        """Wait until the mailbox holds exactly these subjects and Convenor has sent its replies."""
+        remaining: list[str] | None = None
         try:
             async with asyncio.timeout(PATIENCE):
                 async for _ in self._changes():
-                    left = [_subject(each) async for each in self._inbox.messages()]
-                    if left == [*subjects]:
+                    remaining = [_subject(message) async for message in self._inbox.messages()]
+                    if remaining == [*subjects]:
                         break
         except TimeoutError:
-            raise AssertionError(f"in the mailbox: {left}") from None
+            raise AssertionError(f"in the mailbox: {remaining}") from None
         await self.site.settles()
 
     async def _changes(self) -> AsyncIterator[None]:
-        """Now, and after each change in the mailbox."""
+        """Yield once immediately, then after each change to the mailbox."""
         while True:
             changed = self._inbox._updated.or_event()
             yield
@@ -109,18 +113,18 @@ class PostOffice:
 
 
 def _subject(message: Message) -> str:
-    marks = {Seen: " (read)", Flagged: " (set aside)"}
+    suffixes = {Seen: " (read)", Flagged: " (set aside)"}
     assert message._content is not None
     subject = str(message._content.header.parsed.subject or "")
-    return subject + "".join(marks.get(flag, "") for flag in message.permanent_flags)
+    return subject + "".join(suffixes.get(flag, "") for flag in message.permanent_flags)
 
 
 async def _update_selected(
     box: MailboxData, selected: SelectedMailbox, *, wait_on: Event | None = None
 ) -> SelectedMailbox:
-    """Real servers tell at once what came just before an IDLE. pymap would wait for the next change."""
-    has_news = selected.mod_sequence != box._mod_sequences.highest
-    return await _UPDATE_SELECTED(box, selected, wait_on=None if has_news else wait_on)
+    """Report changes made just before IDLE at once, as real servers do. pymap waits for the next change."""
+    has_changes = selected.mod_sequence != box._mod_sequences.highest
+    return await _UPDATE_SELECTED(box, selected, wait_on=None if has_changes else wait_on)
 
 
 async def _serve(server: IMAPServer, *connection: Any) -> None:
@@ -134,14 +138,14 @@ async def _serve(server: IMAPServer, *connection: Any) -> None:
 
 @cache
 def _port() -> int:
-    """Always the same: then a site can begin as the one before did (site_snapshot.py)."""
+    """Return the same port on every call, so that site snapshots can be reused (see site_snapshot.py)."""
     return free_port()
 
 
 @asynccontextmanager
 async def opened_office(database: str) -> AsyncIterator[PostOffice]:
     port = _port()
-    given = Namespace(
+    options = Namespace(
         host="127.0.0.1",
         port=port,
         debug=False,
@@ -156,13 +160,13 @@ async def opened_office(database: str) -> AsyncIterator[PostOffice]:
         demo_password="secret",
     )
     url = f"imap://bot:secret@127.0.0.1:{port}"
-    backend, config = await DictBackend.init(given, hash_context=Cleartext())
+    backend, config = await DictBackend.init(options, hash_context=Cleartext())
     mailboxes = MailboxSet()
     config.set_cache["bot"] = mailboxes, FilterSet()
     inbox = await mailboxes.get_mailbox("INBOX")
     async with AsyncExitStack() as stack:
         patch = stack.enter_context(pytest.MonkeyPatch.context())
-        # For each connection pymap would look through all installed packages.
+        # Otherwise pymap scans all installed packages on every connection.
         patch.setattr(type(config), "tls_auth", _WAYS_TO_SIGN_IN)
         patch.setattr(MailboxData, "update_selected", _update_selected)
         patch.setattr(IMAPServer, "__call__", _serve)
@@ -170,9 +174,9 @@ async def opened_office(database: str) -> AsyncIterator[PostOffice]:
         await IMAPService(backend, config).start(stack)
         site = await stack.enter_async_context(opened(database, CONVENOR_IMAP_URL=url))
 
-        async def takes(raw: bytes) -> None:
+        async def append_to_inbox(raw: bytes) -> None:
             lines = re.sub(rb"\r?\n", b"\r\n", raw)
             await inbox.append(AppendMessage(lines, site.world.now))
 
-        site.letters.mailboxes[US] = takes
+        site.letters.mailboxes[US] = append_to_inbox
         yield PostOffice(site, url, inbox)

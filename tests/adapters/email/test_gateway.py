@@ -1,4 +1,4 @@
-"""E-mail: what `convenor check` says of it, and what happens while nobody takes it."""
+"""Outgoing email: configuration checks, SMTP outages and calendar attachments."""
 
 from __future__ import annotations
 
@@ -29,21 +29,23 @@ def platform(**given: str) -> EmailPlatform[UnitOfWork]:
 
 
 async def test_check_says_what_is_missing_and_what_the_dns_needs(site: Site) -> None:
-    told = {each.about: each for each in await site.email.check(())}
-    assert not told["e-mail"].mend, "nobody can read along on this machine"
-    assert list(check.report([told["spam filters"]])) == [
+    findings = {result.about: result for result in await site.email.check(())}
+    assert not findings["e-mail"].mend, "nobody can read along on this machine"
+    assert list(check.report([findings["spam filters"]])) == [
         ("look   spam filters: ask your e-mail provider whether SPF and DKIM are set for example.org", True)
     ]
-    elsewhere = f"smtp://127.1:{site.letters.port}"  # This machine, spelled like another one.
-    afar = platform(CONVENOR_SMTP_URL=elsewhere, CONVENOR_MAIL_FROM="bot@example.org")
-    assert "smtps://" in (await afar.check(()))[0].mend, "nobody should read along"
+    remote_url = f"smtp://127.1:{site.letters.port}"  # A loopback address that is not recognised as local.
+    remote = platform(CONVENOR_SMTP_URL=remote_url, CONVENOR_MAIL_FROM="bot@example.org")
+    assert "smtps://" in (await remote.check(()))[0].mend, "nobody should read along"
     with pytest.raises(ValueError, match="%23 for #"):
         platform(CONVENOR_SMTP_URL="smtps://bot:pass#word@mail.example.org")
 
-    (none,) = await platform().check(())
-    assert not none.mend, "nobody needs e-mail"
-    away = platform(CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{free_port()}", CONVENOR_MAIL_FROM="bot@example.org")
-    (finding,) = await away.check(())
+    (unconfigured,) = await platform().check(())
+    assert not unconfigured.mend, "nobody needs e-mail"
+    unreachable = platform(
+        CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{free_port()}", CONVENOR_MAIL_FROM="bot@example.org"
+    )
+    (finding,) = await unreachable.check(())
     assert "CONVENOR_SMTP_URL" in finding.mend
 
 
@@ -53,14 +55,14 @@ async def test_a_server_that_is_away_loses_nothing(site: Site) -> None:
     site.letters.away = True
     assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
     await site.world.passes(days=1)
-    with pytest.raises(GatewayError) as fault:
+    with pytest.raises(GatewayError) as error:
         await site.email.gateway.reach(site.email.gateway.place(ChannelRef("web", "", "@x")))
-    assert fault.value.away
+    assert error.value.away
     assert not site.letters.take()
     site.letters.away = False
     await site.world.passes(hours=1)
-    (letter,) = site.letters.take()
-    assert "Shall we meet on Monday?" in letter["Subject"]
+    (email,) = site.letters.take()
+    assert "Shall we meet on Monday?" in email["Subject"]
 
 
 async def test_the_day_before_a_meeting_an_e_mail_has_the_link_and_a_file_for_calendars(site: Site) -> None:
@@ -69,11 +71,11 @@ async def test_the_day_before_a_meeting_an_e_mail_has_the_link_and_a_file_for_ca
     await ana.says('/meet "Budget call" "8 december 14:00" link:https://call.example.org/tea')
     assert not site.letters.take()
     await site.world.passes_until(datetime(2026, 12, 8, 13, 0, tzinfo=UTC))
-    (letter,) = site.letters.take()
-    assert letter["Subject"] == "Budget call, Tue 8 Dec."
-    file = next(part for part in letter.walk() if part.get_content_type() == "text/calendar")
-    dates = Calendar.from_ical(file.get_content())
-    (event,) = dates.walk("VEVENT")
+    (email,) = site.letters.take()
+    assert email["Subject"] == "Budget call, Tue 8 Dec."
+    file = next(part for part in email.walk() if part.get_content_type() == "text/calendar")
+    calendar = Calendar.from_ical(file.get_content())
+    (event,) = calendar.walk("VEVENT")
     assert event["LOCATION"] == "https://call.example.org/tea"
     assert event.decoded("DTSTART") == datetime(2026, 12, 8, 14, tzinfo=UTC)
 
@@ -82,17 +84,19 @@ async def test_the_calendar_of_members_has_the_link_and_that_of_the_public_has_n
     browser = await with_amina(site)
     await site.world.person("ana").says('/meet "8 december 14:00" link:https://call.example.org/tea')
     page = (await browser.reads("/harmattan")).text
-    own = re.search(r"/harmattan\.ics\?for=[^\"]+", page)
-    assert own is not None
-    program = site.visitor()  # It does not sign in.
-    assert "call.example.org" in (await program.reads(own[0])).text
-    for other in ("/harmattan.ics", own[0][:-1], f"{own[0].replace('.ics', '')}"):
-        assert "call.example.org" not in (await program.reads(other)).text, other
-    assert "DTSTART:20261208T140000Z" in (await program.reads("/harmattan.ics")).text
+    member_url = re.search(r"/harmattan\.ics\?for=[^\"]+", page)
+    assert member_url is not None
+    calendar_client = site.visitor()  # Calendar clients have no session.
+    assert "call.example.org" in (await calendar_client.reads(member_url[0])).text
+    for other in ("/harmattan.ics", member_url[0][:-1], f"{member_url[0].replace('.ics', '')}"):
+        assert "call.example.org" not in (await calendar_client.reads(other)).text, other
+    assert "DTSTART:20261208T140000Z" in (await calendar_client.reads("/harmattan.ics")).text
 
 
 def test_the_start_says_why_there_is_no_e_mail(tmp_path: Path) -> None:
-    mail = {"CONVENOR_SMTP_URL": "smtp://127.0.0.1:25", "CONVENOR_MAIL_FROM": "bot@example.org"}
-    with piped("run", folder=tmp_path, terminal=None, CONVENOR_WEB_PORT=str(free_port()), **mail) as running:
+    variables = {"CONVENOR_SMTP_URL": "smtp://127.0.0.1:25", "CONVENOR_MAIL_FROM": "bot@example.org"}
+    with piped(
+        "run", folder=tmp_path, terminal=None, CONVENOR_WEB_PORT=str(free_port()), **variables
+    ) as running:
         assert running.stdout.readline() == "Convenor serves the web. Ctrl-C ends it.\n"
         assert "nobody can join or vote by e-mail. Set CONVENOR_SECRET_KEY." in running.stderr.readline()

@@ -1,4 +1,4 @@
-"""A group posts on a mailing list, and what people answer there are comments."""
+"""Mailing lists as group channels, where replies become comments."""
 
 from __future__ import annotations
 
@@ -20,33 +20,35 @@ QUESTION = "Publish draft-ietf-tcpm-rack-13 as a standard?"
 
 async def test_a_member_who_votes_on_the_list_is_asked(story_url: str) -> None:
     async with opened_office(story_url) as office:
-        people, ana = MailingList(office), await begun(office.site, question="")
-        await added(people, ana)
+        mailing_list, ana = MailingList(office), await begun(office.site, question="")
+        await added(mailing_list, ana)
         await invites(office.site, ana)
         assert (await ana.says('/poll open "Meet in May?" closes:"in 5 days"')).ok
-        call = await people.post(2)
-        await people.hears(f"Kaja Petersen <{KAJA}>", "+1", call)
-        asked = await office.answer()
-        assert (asked["To"], asked["Subject"]) == (KAJA, "Is this your vote, too?")
+        call = await mailing_list.post(2)
+        await mailing_list.hears(f"Kaja Petersen <{KAJA}>", "+1", call)
+        confirmation = await office.answer()
+        assert (confirmation["To"], confirmation["Subject"]) == (KAJA, "Is this your vote, too?")
         await office.holds()
         assert "Votes so far: 0 of 3" in (await ana.whispers("/poll P-1")).text
         assert "on dnswg" not in (await ana.says("/inbox")).text
-        page = await office.site.visitor().reads(link_in(asked))
+        page = await office.site.visitor().reads(link_in(confirmation))
         assert (
             "You voted yes."
             in (await office.site.visitor().presses("Vote", page, **{"f-choice": "yes"})).said
         )
         assert (await ana.says('/call "The plan" parts:"Purpose\nAccess" closes:"in 5 days"')).ok
-        assert "1 Purpose\n2 Access" in text_of(await people.post(4))
+        assert "1 Purpose\n2 Access" in text_of(await mailing_list.post(4))
 
 
-@pytest.mark.parametrize("hides", [False, True])
-async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> None:
-    """The last call of draft-ietf-tcpm-rack-13, post by post as in the public archive, with other names and words. It
-    was asked on 16 November 2020, for two weeks. On 4 December, so late, an issue came from outside, and again three
-    days later. On 15 December the answer was that the text changes. It became RFC 8985."""
+@pytest.mark.parametrize("rewrites_from", [False, True])
+async def test_a_last_call_on_a_mailing_list(story_url: str, rewrites_from: bool) -> None:
+    """Replay the last call of draft-ietf-tcpm-rack-13 from the public archive, with names and wording changed.
+
+    The two-week call opened on 16 November 2020. An outsider raised an issue late, on 4 December, and again
+    three days later. On 15 December the response was that the text would change. It became RFC 8985.
+    """
     async with opened_office(story_url) as office:
-        world, people = office.site.world, MailingList(office, hides=hides)
+        world, mailing_list = office.site.world, MailingList(office, hides=rewrites_from)
         ana, ben = world.people("ana", "ben")
         for line in (
             '/group create "Clocks WG"',
@@ -55,7 +57,7 @@ async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> Non
             f"/group home add {LIST}",
         ):
             assert (await ana.says(line)).ok, line
-        question = await people.post(1)
+        question = await mailing_list.post(1)
         assert question["Subject"] == "May a group post here?"
         assert "“Clocks WG”" in text_of(question)
         assert "This list was asked already." in (await ana.says(f"/group home add {LIST}")).text
@@ -64,24 +66,24 @@ async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> Non
         assert f"Added: {LIST}." in (await ana.says(f"/group allow {code}")).text
 
         assert (await ana.says(f'/poll open "{QUESTION}" kind:last-call closes:"in 14 days"')).ok
-        call = await people.post(2)
+        call = await mailing_list.post(2)
         assert call["Subject"] == f"Vote by Tue 15 Dec: {QUESTION}"
         assert max(map(len, text_of(call).splitlines())) <= 72
-        await people.hears(MAL, "I reviewed this draft for the directorate. It is ready.", call)
+        await mailing_list.hears(MAL, "I reviewed this draft for the directorate. It is ready.", call)
         await world.passes(days=18)
-        await people.hears(ZOE, LATE, call)
-        await people.hears(ZOE, "Who has the slides of last week?")
+        await mailing_list.hears(ZOE, LATE, call)
+        await mailing_list.hears(ZOE, "Who has the slides of last week?")
         await office.holds()
         inbox = await ana.says("/inbox")
         assert f"Zoe Adler ⟦by e-mail, not confirmed⟧, on dnswg: {LATE}" in inbox.text
         assert "Mal Okafor ⟦by e-mail, not confirmed⟧, on dnswg:" in inbox.text
         assert "slides" not in inbox.text
         assert isinstance(world.answer, Reply)
-        shown = world.answer.blocks
-        first = next(number for number, block in enumerate(shown) if "Zoe Adler" in written([block])[0])
-        as_in_book("list-comment", shown[first : first + 2], who="Zoe Adler", reason=LATE, question=QUESTION)
+        blocks = world.answer.blocks
+        first = next(number for number, block in enumerate(blocks) if "Zoe Adler" in written([block])[0])
+        as_in_book("list-comment", blocks[first : first + 2], who="Zoe Adler", reason=LATE, question=QUESTION)
         await world.passes(days=3)
-        await people.hears(ZOE, AGAIN, call)
+        await mailing_list.hears(ZOE, AGAIN, call)
         await office.holds()
         assert AGAIN in (await ana.says("/inbox")).text
         assert "objection of Zoe Adler" in (await ana.says("/object O-2 treat")).text
@@ -92,11 +94,13 @@ async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> Non
         assert (await ana.says('/object O-2 answer "The text says it now." changes')).ok
         assert (await ana.says(outcome)).ok, "a comment that anybody could have forged holds up nothing"
         await world.passes(minutes=5)
-        answers = [each for each in people.archive if each["In-Reply-To"] == call["Message-ID"]]
-        thread = [each for each in answers if "Convenor" in each["From"]]
-        posted = [text_of(each) for each in thread]
-        assert any("Answer from ana: The text says it now." in each for each in posted)
+        answers = [post for post in mailing_list.archive if post["In-Reply-To"] == call["Message-ID"]]
+        thread = [post for post in answers if "Convenor" in post["From"]]
+        posted = [text_of(post) for post in thread]
+        assert any("Answer from ana: The text says it now." in post for post in posted)
         assert "Rough consensus" in posted[-1]
-        assert {str(each["Subject"]).strip() for each in thread} == {f"Re: {call['Subject']}"}
-        weekly = [each for each in people.archive if each["Subject"].startswith("This week in Clocks WG")]
+        assert {str(post["Subject"]).strip() for post in thread} == {f"Re: {call['Subject']}"}
+        weekly = [
+            post for post in mailing_list.archive if post["Subject"].startswith("This week in Clocks WG")
+        ]
         assert len(weekly) == 3

@@ -1,4 +1,4 @@
-"""Answers as mail programs write them, and e-mails that are made to hold us up."""
+"""Parsing of replies from common email clients, and of emails crafted to exhaust the parser."""
 
 from __future__ import annotations
 
@@ -54,20 +54,20 @@ WRITTEN = {
 
 
 def written(text: str, **headers: str) -> bytes:
-    mail = EmailMessage()
+    email = EmailMessage()
     for name, value in {"From": "zoe@registry.example", **headers}.items():
-        mail[name] = value
-    mail.set_content(text, subtype="html" if text.startswith("<") else "plain")
-    return mail.as_bytes()
+        email[name] = value
+    email.set_content(text, subtype="html" if text.startswith("<") else "plain")
+    return email.as_bytes()
 
 
-@pytest.mark.parametrize("way", WRITTEN)
-def test_only_their_own_words_are_read(way: str) -> None:
-    assert parser.read(written(WRITTEN[way]), US).text == OWN
+@pytest.mark.parametrize("style", WRITTEN)
+def test_only_their_own_words_are_read(style: str) -> None:
+    assert parser.read(written(WRITTEN[style]), US).text == OWN
 
 
 @pytest.mark.parametrize(
-    ("own", "above"),
+    ("condition", "attribution"),
     [
         ("On one condition", f"{ON}\n"),
         ("But only if you strike this line:", ""),
@@ -76,18 +76,18 @@ def test_only_their_own_words_are_read(way: str) -> None:
         ("Part 1: fine\nPart 2: not before 10:30\nPart 3: no", ""),
     ],
 )
-def test_a_condition_is_not_taken_for_the_line_above_a_quote(own: str, above: str) -> None:
-    assert parser.read(written(f"Yes\n{own}\n{above}{QUOTED}"), US).text == f"Yes\n{own}"
+def test_a_condition_is_not_taken_for_the_line_above_a_quote(condition: str, attribution: str) -> None:
+    assert parser.read(written(f"Yes\n{condition}\n{attribution}{QUOTED}"), US).text == f"Yes\n{condition}"
 
 
 @pytest.mark.parametrize(
-    ("named", "meant", "text"),
+    ("declared", "actual", "text"),
     [("gb2312", "gbk", "同意 喆"), ("windows-874", "cp874", "ใช่"), ("iso-8859-1", "cp1252", "I don’t agree")],
 )
-def test_letters_are_read_as_programs_mean_them(named: str, meant: str, text: str) -> None:
-    head = f"From: Zoë <zoë@home.example>\nContent-Type: text/plain; charset={named}\n\n"
-    mail = parser.read(head.encode() + text.encode(meant), US)
-    assert (mail.name, mail.sender, mail.text) == ("Zoë", "zoë@home.example", text)
+def test_letters_are_read_as_programs_mean_them(declared: str, actual: str, text: str) -> None:
+    head = f"From: Zoë <zoë@home.example>\nContent-Type: text/plain; charset={declared}\n\n"
+    email = parser.read(head.encode() + text.encode(actual), US)
+    assert (email.name, email.sender, email.text) == ("Zoë", "zoë@home.example", text)
 
 
 @pytest.mark.parametrize(
@@ -109,8 +109,8 @@ def test_letters_are_read_as_programs_mean_them(named: str, meant: str, text: st
     ],
 )
 def test_holiday_replies_without_the_usual_header(text: str, headers: dict[str, str], is_away: bool) -> None:
-    mail = parser.read(written(text, **headers), US)
-    assert (mail.is_automatic or mail.seems_away) is is_away
+    email = parser.read(written(text, **headers), US)
+    assert (email.is_automatic or email.seems_away) is is_away
 
 
 async def test_an_email_that_takes_too_long_ends_only_the_process_that_reads_it() -> None:

@@ -1,4 +1,4 @@
-"""People answer our e-mails. What is certainly a vote is counted; all else leads to a page, or to nothing."""
+"""Voting by email reply: unambiguous votes are counted, and other replies get a link or are ignored."""
 
 from __future__ import annotations
 
@@ -44,10 +44,10 @@ async def office(story_url: str) -> AsyncIterator[PostOffice]:
 
 @played_once
 async def invited(site: Site) -> tuple[Actor, EmailMessage]:
-    """Ana has a question, and Kaja an e-mail about it."""
+    """Create a group with a poll, and return Ana and Kaja's invitation."""
     ana = await begun(site)
-    _, came = await invites(site, ana)
-    return ana, came[KAJA]
+    _, emails = await invites(site, ana)
+    return ana, emails[KAJA]
 
 
 async def votes(ana: Actor, poll: str = "P-1") -> str:
@@ -55,19 +55,19 @@ async def votes(ana: Actor, poll: str = "P-1") -> str:
 
 
 async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None:
-    ana, letter = await invited(office.site)
-    assert "Or answer this e-mail: write yes, no or abstain in the first line." in text_of(letter)
-    assert letter["Reply-To"] is None, "the answer comes to us"
-    mail = await office.replies(letter, "Yes because the budget is fine", Subject="A vote")
-    answer = await office.answer()
-    assert (answer["To"], answer["Subject"]) == (KAJA, "Counted: yes")
-    assert "is counted: yes, because the budget is fine." in text_of(answer)
-    assert (answer["In-Reply-To"], answer["Auto-Submitted"]) == (mail["Message-ID"], "auto-replied")
-    await office.posts(mail)
+    ana, invitation = await invited(office.site)
+    assert "Or answer this e-mail: write yes, no or abstain in the first line." in text_of(invitation)
+    assert invitation["Reply-To"] is None, "the answer comes to us"
+    reply = await office.replies(invitation, "Yes because the budget is fine", Subject="A vote")
+    receipt = await office.answer()
+    assert (receipt["To"], receipt["Subject"]) == (KAJA, "Counted: yes")
+    assert "is counted: yes, because the budget is fine." in text_of(receipt)
+    assert (receipt["In-Reply-To"], receipt["Auto-Submitted"]) == (reply["Message-ID"], "auto-replied")
+    await office.posts(reply)
     await office.holds()
     assert "Votes so far: 1 of 3" in await votes(ana)
     assert not office.site.letters.take(), "what comes twice is answered once"
-    await office.replies(letter, "No")
+    await office.replies(invitation, "No")
     second = await office.answer()
     assert second["Subject"] == "Change your vote?"
     await office.replies(second, "No")
@@ -80,37 +80,40 @@ async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None
 
 
 async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
-    ana, letter = await invited(office.site)
-    mark = str(letter["Message-ID"]).strip("<>").partition("@")[0]
-    where, question = ChannelRef("web", "", "@somebody"), "Shall we publish the draft?"
+    ana, invitation = await invited(office.site)
+    message_id = str(invitation["Message-ID"]).strip("<>").partition("@")[0]
+    channel, question = ChannelRef("web", "", "@somebody"), "Shall we publish the draft?"
     for surface, text in (
         ("letter-unclear", "Yes, but section 3 …"),
         ("letter-counted", "yes because it is short"),
         ("letter-second", "no"),
     ):
-        given = {"letter": mark, "text": text, "message": "<1@home.example>"}
+        arguments = {"letter": message_id, "text": text, "message": "<1@home.example>"}
         request = Request(
-            surface, SystemActor.PLACE, where, RequestSource.PLACE, path=LETTER_ANSWER, given=given
+            surface, SystemActor.PLACE, channel, RequestSource.PLACE, path=LETTER_ANSWER, given=arguments
         )
         await office.site.world.app.engine.handle(request)
-        promised = await office.site.world.reads(partial(answer_of, key=surface))
-        assert promised is not None
-        shown = deserialize_reply(promised.reply).blocks[:-1]  # The last one ends our e-mails.
-        as_in_book(surface, shown, question=question, text=text, reason="because it is short", who=ana.name)
+        stored = await office.site.world.reads(partial(answer_of, key=surface))
+        assert stored is not None
+        blocks = deserialize_reply(stored.reply).blocks[:-1]  # The last block is the unsubscribe footer.
+        as_in_book(surface, blocks, question=question, text=text, reason="because it is short", who=ana.name)
 
 
 async def test_an_answer_waits_for_the_mail_server(office: PostOffice) -> None:
-    """It is promised with the vote, so the e-mail can go from the mailbox at once."""
-    ana, letter = await invited(office.site)
+    """The response is stored with the vote, so the incoming email can be deleted at once."""
+    ana, invitation = await invited(office.site)
     office.site.letters.away = True
     for text in ("Maybe", "Dear all, I agree. Kind regards"):
-        await office.arrives(office.reply(letter, text))
+        await office.arrives(office.reply(invitation, text))
     await office.holds()
     assert "Votes so far: 1 of 3" in await votes(ana)
     assert not await letters(office.site, minutes=5)
     office.site.letters.away = False
     await office.site.world.passes(minutes=10)
-    assert [each["Subject"] for each in office.site.letters.take()] == ["Is this your vote?", "Counted: yes"]
+    assert [message["Subject"] for message in office.site.letters.take()] == [
+        "Is this your vote?",
+        "Counted: yes",
+    ]
 
 
 async def test_two_instances_answer_once(postgres_url: str) -> None:
@@ -118,63 +121,67 @@ async def test_two_instances_answer_once(postgres_url: str) -> None:
         opened_office(postgres_url) as office,
         opened(postgres_url, CONVENOR_IMAP_URL=office.url) as other,
     ):
-        _, letter = await invited(office.site)
+        _, invitation = await invited(office.site)
         await other.world.passes(minutes=1)
         for number in range(A_DAY):
-            await office.replies(letter, f"Thought {number}.")
+            await office.replies(invitation, f"Thought {number}.")
         await office.holds()
         await other.settles()
-        answered = [each["In-Reply-To"] for site in (office.site, other) for each in site.letters.take()]
+        answered = [
+            message["In-Reply-To"] for site in (office.site, other) for message in site.letters.take()
+        ]
         assert len(answered) == len(set(answered)) == A_DAY
 
 
 async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_thing(
     office: PostOffice,
 ) -> None:
-    ana, letter = await invited(office.site)
-    await office.replies(letter, "yes")
+    ana, invitation = await invited(office.site)
+    await office.replies(invitation, "yes")
     await office.answer()
 
-    async def asked(*lines: str) -> tuple[str, str]:
-        """What Kaja reads, and what we say to her "I agree"."""
+    async def reply_agree(*lines: str) -> tuple[str, str]:
+        """Run the commands, and return the text of Kaja's email and the subject of the response to "I agree"."""
         for line in lines:
             assert (await ana.says(line)).ok, line
-        mail = (await letters(office.site, days=1))[KAJA]
-        await office.replies(mail, "I agree")
-        said = await office.answer()
-        return " ".join(text_of(mail).split()), str(said["Subject"])
+        email = (await letters(office.site, days=1))[KAJA]
+        await office.replies(email, "I agree")
+        response = await office.answer()
+        return " ".join(text_of(email).split()), str(response["Subject"])
 
-    text, said = await asked(
+    text, subject = await reply_agree(
         '/call "The plan" text:"It costs 40 dollars." parts:"Purpose\nAccess" closes:"in 30 days"'
     )
     assert "It costs 40 dollars. 1 Purpose 2 Access" in text
-    assert said == "Counted: agree"
-    text, said = await asked(
+    assert subject == "Counted: agree"
+    text, subject = await reply_agree(
         f'/poll "Adopt the report?" text:"{"word " * 300} And we disband." closes:"in 30 days"'
     )
     assert (text.count("word"), "disband" in text, "Or answer" in text) == (300, False, False)
-    assert said == "Please vote on the page"
-    text, said = await asked('/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 2 days 14:00"')
+    assert subject == "Please vote on the page"
+    text, subject = await reply_agree(
+        '/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 2 days 14:00"'
+    )
     assert "2 things wait" in text
-    assert said == "Please vote on the page"
+    assert subject == "Please vote on the page"
     assert "Votes so far: 0 of 3" in await votes(ana, "P-3")
     assert "Votes so far: 0 of 3" in await votes(ana, "P-4")
 
 
 async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
-    """Each line of the table in the guide for operators, wrong. The last answer is right."""
-    ana, letter = await invited(office.site)
+    """Violate each condition in the table of the operator's guide, then vote on the page."""
+    ana, invitation = await invited(office.site)
     answers: list[EmailMessage] = []
-    silent = {
+    ignored_headers = {
         "Auto-Submitted": "auto-replied",
         "Precedence": "bulk",
         "List-Id": "<x.example.org>",
         "Resent-From": OTHER,
         "Return-Path": "<>",
     }
-    await office.replies(letter, "Yes", Subject="No answer to ours", In_Reply_To="<other@example.org>")
-    for name, value in silent.items():
-        await office.replies(letter, "Yes", Subject=name, **{name: value})
+    await office.replies(invitation, "Yes", Subject="No answer to ours", In_Reply_To="<other@example.org>")
+    for name, value in ignored_headers.items():
+        await office.replies(invitation, "Yes", Subject=name, **{name: value})
     forged = {"Authentication-Results": "mx.example.org; dmarc=fail"}
     for text in (
         "Yes from me.",
@@ -184,10 +191,10 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
         "The islands are missing.",
         "",
     ):
-        await office.replies(letter, text)
+        await office.replies(invitation, text)
         assert (await office.answer())["Subject"] == "Is this your vote?", text
     for headers in ({"From": f"{KAJA}, {OTHER}"}, forged, {"From": f"'{KAJA}"}, {"From": OTHER}):
-        await office.replies(letter, "Yes", **headers)
+        await office.replies(invitation, "Yes", **headers)
         answers.append(await office.answer())
         assert (answers[-1]["To"], answers[-1]["Subject"]) == (KAJA, "Was that you?"), "never to the sender"
     await office.holds("No answer to ours")
@@ -201,20 +208,20 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
 
 
 async def test_a_longer_text_becomes_a_comment_or_an_objection(office: PostOffice) -> None:
-    ana, letter = await invited(office.site)
-    await office.replies(letter, "The islands are missing in section 3 of the draft.")
+    ana, invitation = await invited(office.site)
+    await office.replies(invitation, "The islands are missing in section 3 of the draft.")
     page = await office.site.visitor().reads(link_in(await office.answer()))
     text = "The islands are missing in section 3 of the draft."
     assert f"\n{text}</textarea>" in page.text
-    sent = await office.site.visitor().presses("Object with this", page, **{"f-text": text})
-    assert f"Objection posted: “{text}”" in sent.said
+    posted = await office.site.visitor().presses("Object with this", page, **{"f-text": text})
+    assert f"Objection posted: “{text}”" in posted.said
     assert "Kaja Petersen objects to" in (await ana.whispers("/me")).text
 
 
 async def test_several_secret_changed_and_closed_questions(office: PostOffice) -> None:
-    ana, letter = await invited(office.site)
+    ana, invitation = await invited(office.site)
     assert (await ana.says('/poll amend P-1 text:"With the names of all members."')).ok
-    await office.replies(letter, "yes")
+    await office.replies(invitation, "yes")
     changed = await office.answer()
     assert changed["Subject"] == "The question has changed"
     browser = office.site.visitor()
@@ -241,17 +248,17 @@ async def test_several_secret_changed_and_closed_questions(office: PostOffice) -
 
 
 async def test_stop_ends_our_emails_and_reports_of_refusal_are_understood(office: PostOffice) -> None:
-    ana, letter = await invited(office.site)
-    await office.posts(_report(letter))
+    ana, invitation = await invited(office.site)
+    await office.posts(_report(invitation))
     await office.holds()
     await office.site.world.passes(minutes=1)
     assert "E-mail to Kaja Petersen does not arrive." in (await ana.says("/inbox")).text
-    await office.replies(letter, "stop")
+    await office.replies(invitation, "stop")
     assert "You get no more e-mails from Harmattan." in text_of(await office.answer())
     assert "Kaja" not in (await ana.says("/member list")).text
 
-    checked = {each.about: each for each in await office.site.email.check(())}
-    assert "an e-mail came back after" in checked["answers"].found
+    findings = {finding.about: finding for finding in await office.site.email.check(())}
+    assert "an e-mail came back after" in findings["answers"].found
     await office.holds()
 
 
@@ -273,7 +280,7 @@ async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(office: PostOf
 
 
 def _report(letter: EmailMessage) -> bytes:
-    """As servers send it hours later (RFC 3464)."""
+    """Return a delivery status notification for the email (RFC 3464)."""
     return f"""From: MAILER-DAEMON@mx.example.org
 To: {letter["From"]}
 Subject: Undelivered Mail Returned to Sender
@@ -302,44 +309,44 @@ Content-Type: message/rfc822
 
 
 async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(office: PostOffice) -> None:
-    """Somebody's server answers each of our e-mails, without saying that it is one."""
-    _, letter = await invited(office.site)
+    """An autoresponder replies to every email without identifying itself as automatic."""
+    _, invitation = await invited(office.site)
     for number in range(A_DAY + 2):
-        await office.replies(letter, f"I am away. Ticket {number}.")
-    mark = f"In-Reply-To: {letter['Message-ID']}\n".encode()
-    await office.posts(b"Subject: Broken\n" + mark + b"From: \xff\n\n\xfe\x00")
+        await office.replies(invitation, f"I am away. Ticket {number}.")
+    message_id = f"In-Reply-To: {invitation['Message-ID']}\n".encode()
+    await office.posts(b"Subject: Broken\n" + message_id + b"From: \xff\n\n\xfe\x00")
     huge = EmailMessage()
-    huge["From"], huge["Subject"], huge["In-Reply-To"] = HLA, "Huge", letter["Message-ID"]
+    huge["From"], huge["Subject"], huge["In-Reply-To"] = HLA, "Huge", invitation["Message-ID"]
     huge.set_content("yes")
     huge.add_attachment(b"x" * parser.MOST, maintype="image", subtype="png", filename="x.png")
-    read = parser.read(huge.as_bytes(), US)
-    assert (read.text, read.has_files) == ("yes", True)
+    parsed = parser.read(huge.as_bytes(), US)
+    assert (parsed.text, parsed.has_files) == ("yes", True)
     deep = b"".join(b"Content-Type: multipart/mixed; boundary=b%d\n\n--b%d\n" % (n, n) for n in range(30))
-    await office.posts(b"Subject: Deep\n" + mark + deep)
-    await office.replies(letter, "yes")
+    await office.posts(b"Subject: Deep\n" + message_id + deep)
+    await office.replies(invitation, "yes")
     await office.holds("Deep (set aside)")
-    said = [each["Subject"] for each in office.site.letters.take()]
-    assert (len(said), said[-1]) == (A_DAY + 1, "Counted: yes"), "that is always told"
+    subjects = [message["Subject"] for message in office.site.letters.take()]
+    assert (len(subjects), subjects[-1]) == (A_DAY + 1, "Counted: yes"), "that is always told"
     assert office.site.email.set_aside() == 1
 
-    taken: list[bytes] = []  # After a new start, the next e-mail is the first that is read.
-    is_taken = asyncio.Event()
+    received: list[bytes] = []  # After a restart, the flagged email is skipped.
+    has_received = asyncio.Event()
 
-    async def take(raw: bytes, is_whole: bool) -> Handling:
-        taken.append(raw)
-        is_taken.set()
+    async def handle(raw: bytes, is_whole: bool) -> Handling:
+        received.append(raw)
+        has_received.set()
         return Handling.LEAVE
 
     await office.posts(b"Subject: Next\n\n")
-    again = asyncio.create_task(Mailbox(office.url, office.site.world.stage.clock).run(take))
-    await asyncio.wait_for(is_taken.wait(), PATIENCE)
-    again.cancel()
-    await asyncio.gather(again, return_exceptions=True)
-    assert taken[0].startswith(b"Subject: Next")
+    task = asyncio.create_task(Mailbox(office.url, office.site.world.stage.clock).run(handle))
+    await asyncio.wait_for(has_received.wait(), PATIENCE)
+    task.cancel()
+    await asyncio.gather(task, return_exceptions=True)
+    assert received[0].startswith(b"Subject: Next")
 
 
 async def test_news_that_comes_with_the_start_of_the_wait_is_heard() -> None:
-    """Else an answer that arrives just then lies there for five minutes."""
+    """Otherwise a reply that arrives at that moment stays unread for five minutes."""
     searched: asyncio.Future[None] = asyncio.get_running_loop().create_future()
     untagged = {b"CAPABILITY": b"IMAP4rev1 IDLE", b"SEARCH": b""}
 
@@ -347,37 +354,36 @@ async def test_news_that_comes_with_the_start_of_the_wait_is_heard() -> None:
         has_waited = False
         writer.write(b"* OK\r\n")
         while line := await reader.readline():
-            tag, *words = line.split()
-            if words == [b"IDLE"]:
+            tag, *args = line.split()
+            if args == [b"IDLE"]:
                 writer.write(b"+ idling\r\n" if has_waited else b"+ idling\r\n* 1 EXISTS\r\n")
                 has_waited = bool(await reader.readline())
-            elif b"SEARCH" in words and has_waited:
+            elif b"SEARCH" in args and has_waited:
                 searched.set_result(None)
-            writer.writelines(b"* %s %s\r\n" % each for each in untagged.items() if each[0] in words)
+            writer.writelines(b"* %s %s\r\n" % item for item in untagged.items() if item[0] in args)
             writer.write(tag + b" OK done\r\n")
         writer.close()
 
-    async def take(raw: bytes, is_whole: bool) -> Handling:
+    async def handle(raw: bytes, is_whole: bool) -> Handling:
         raise AssertionError("the search finds nothing")
 
     async with await asyncio.start_server(serve, "127.0.0.1", port := free_port()):
-        reading = asyncio.create_task(
-            Mailbox(f"imap://bot:secret@127.0.0.1:{port}", VirtualClock(START)).run(take)
+        task = asyncio.create_task(
+            Mailbox(f"imap://bot:secret@127.0.0.1:{port}", VirtualClock(START)).run(handle)
         )
         await asyncio.wait_for(searched, PATIENCE)
-        reading.cancel()
-        await asyncio.gather(reading, return_exceptions=True)
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
 
 
 @pytest.mark.parametrize("program", ["s-nail", "swaks"])
 async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: Path) -> None:
-    """The e-mail programs of two people, who answer as they usually do."""
     if shutil.which(program) is None:
         pytest.skip(f"{program} is not installed")
-    ana, letter = await invited(office.site)
-    port, mark = office.site.letters.port, str(letter["Message-ID"])
+    ana, invitation = await invited(office.site)
+    port, message_id = office.site.letters.port, str(invitation["Message-ID"])
     if program == "swaks":
-        words = [
+        args = [
             "--server",
             f"127.0.0.1:{port}",
             "--from",
@@ -385,15 +391,15 @@ async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: P
             "--to",
             US,
             "--header",
-            f"In-Reply-To: {mark}",
+            f"In-Reply-To: {message_id}",
             "--body",
             "No, because it is too early",
         ]
-        typed = ""
-    else:  # It reads the e-mail from a file, and answers the first one there.
+        stdin = ""
+    else:  # s-nail reads an mbox file and replies to its first message.
         folder = tmp_path / "inbox"
-        folder.write_bytes(b"From bot Tue Dec  1 09:00:00 2026\n" + letter.as_bytes() + b"\n")
-        words = [
+        folder.write_bytes(b"From bot Tue Dec  1 09:00:00 2026\n" + invitation.as_bytes() + b"\n")
+        args = [
             "-n",
             "-#",
             "-S",
@@ -409,9 +415,9 @@ async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: P
             "-f",
             str(folder),
         ]
-        typed = "reply 1\nNo because it is too early\n~.\nexit\n"
-    process = await asyncio.create_subprocess_exec(program, *words, stdin=PIPE, stdout=PIPE, stderr=STDOUT)
-    said, _ = await process.communicate(typed.encode())
-    assert process.returncode == 0, said.decode()
+        stdin = "reply 1\nNo because it is too early\n~.\nexit\n"
+    process = await asyncio.create_subprocess_exec(program, *args, stdin=PIPE, stdout=PIPE, stderr=STDOUT)
+    output, _ = await process.communicate(stdin.encode())
+    assert process.returncode == 0, output.decode()
     assert (await office.answer())["Subject"] == "Counted: no"
     assert "Votes so far: 1 of 3" in await votes(ana)

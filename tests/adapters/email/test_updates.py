@@ -1,4 +1,4 @@
-"""Results, minutes and the week come by e-mail to people without a chat."""
+"""Results, minutes and weekly digests by email, for members who use no chat platform."""
 
 from __future__ import annotations
 
@@ -56,28 +56,28 @@ async def test_six_people_live_two_weeks_without_a_chat(site: Site) -> None:
     await six.ana("poll close", poll="P-3")
     await six.until(day(21, 12))
 
-    happened = {
+    events = {
         f"Passed: {monthly}": day(11, 18),
         "Minutes: ": day(15, 14, 5),
         f"Passed: {report}": day(17, 15),
     }
     for name in ("Ana", *OTHERS):
-        mails = [each for each in six.mails[name] if day(7, 0) <= sent_at(each) < day(21, 0)]
-        for words, at in happened.items():
-            told, *again = [each for each in mails if words in each["Subject"]] or [mails[0]]
-            assert words in told["Subject"], (name, words, [each["Subject"] for each in mails])
-            assert not again
-            assert timedelta(0) <= sent_at(told) - at < timedelta(days=1), (name, words)
-        # A coordinator's digest is a message of its own.
-        daily = [each for each in mails if not text_of(each).startswith("Your week in")]
+        mails = [message for message in six.mails[name] if day(7, 0) <= sent_at(message) < day(21, 0)]
+        for subject, occurred_at in events.items():
+            first, *duplicates = [message for message in mails if subject in message["Subject"]] or [mails[0]]
+            assert subject in first["Subject"], (name, subject, [message["Subject"] for message in mails])
+            assert not duplicates
+            assert timedelta(0) <= sent_at(first) - occurred_at < timedelta(days=1), (name, subject)
+        # A coordinator's digest is sent as a separate email.
+        daily = [message for message in mails if not text_of(message).startswith("Your week in")]
         assert len(mails) - len(daily) == (2 if name == "Ana" else 0)
-        assert max(Counter(sent_at(each).date() for each in daily).values()) == 1
-        assert max(Counter(sent_at(each).isocalendar().week for each in daily).values()) <= 3, name
-        for mail in mails:
-            assert mail["From"] == f"{GROUP} <bot@example.org>"
-            assert read_fingerprint(mail["Convenor-Record"])
-            assert name == "Ana" or not re.search("[0-9a-f]{64}", text_of(mail))
-            assert 'href="/' not in html_of(mail)
+        assert max(Counter(sent_at(message).date() for message in daily).values()) == 1
+        assert max(Counter(sent_at(message).isocalendar().week for message in daily).values()) <= 3, name
+        for email in mails:
+            assert email["From"] == f"{GROUP} <bot@example.org>"
+            assert read_fingerprint(email["Convenor-Record"])
+            assert name == "Ana" or not re.search("[0-9a-f]{64}", text_of(email))
+            assert 'href="/' not in html_of(email)
     assert "New action: Write to the small harbours." in text_of(six.about("Ben", "Minutes: "))
 
     week = six.mails["Ben"][-1]
@@ -101,22 +101,22 @@ async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None
     await ana.says("/poll close P-1")
     assert (await ana.says('/action add "Book the room" due:"21 december" poll:P-1')).ok
     site.letters.take()
-    await site.world.passes(days=1)  # She had her e-mail of today. Tomorrow is a Saturday.
-    (mail,) = site.letters.take()
-    assert (mail["Subject"], sent_at(mail)) == ("Passed: Shall we meet on Monday?", day(5, 9))
-    text = text_of(mail)
+    await site.world.passes(days=1)  # She has already had today's email. Tomorrow is a Saturday.
+    (email,) = site.letters.take()
+    assert (email["Subject"], sent_at(email)) == ("Passed: Shall we meet on Monday?", day(5, 9))
+    text = text_of(email)
     assert "What follows: Book the room. ana, by Mon 21 Dec" in text
     assert "You can forward this e-mail" in text
     assert "You voted" not in text
     public, stop = re.findall(r"http\S+", text)
     assert public == f"{site.url}/harmattan/D-1"
-    assert set(re.findall(r'href="([^"]+)"', html_of(mail))) == {public, stop}
+    assert set(re.findall(r'href="([^"]+)"', html_of(email))) == {public, stop}
 
     stranger = site.visitor()
     assert "Shall we meet on Monday?" in (await stranger.reads(public)).said
     page = await stranger.reads(stop)
-    action, sent = page.sends("Stop them")
-    assert (await stranger.sends(action, {**sent, "press": encode_payload("me", ())})).status == 403
+    action, fields = page.sends("Stop them")
+    assert (await stranger.sends(action, {**fields, "press": encode_payload("me", ())})).status == 403
     assert "No e-mails" in (await stranger.presses("Stop them", page)).said
     assert (await stranger.reads("/inbox")).status == 403, "it signs nobody in"
     (confirmed,) = site.letters.take()
@@ -131,8 +131,8 @@ async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -
     ana, ben = site.world.people("ana", "ben")
     await ben.says('/group create "Sahel"', "sahel")
     await ben.says("/join government", "sahel")
-    for who, channel, question in ((ana, MAIN, "Tea?"), (ben, "sahel", "Coffee?")):
-        assert (await who.says(f'/poll open "{question}" closes:"10 december 03:00"', channel)).ok
+    for actor, channel, question in ((ana, MAIN, "Tea?"), (ben, "sahel", "Coffee?")):
+        assert (await actor.says(f'/poll open "{question}" closes:"10 december 03:00"', channel)).ok
     await ben.says(f"/member import Amina <{MAIL}>", "sahel")
     await ben.presses("Send invitations")
     await site.world.passes(minutes=1)
@@ -141,13 +141,13 @@ async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -
     await site.world.passes_until(day(10, 2))
     site.letters.take()
     await site.world.passes(days=3)
-    (mail,) = site.letters.take()
-    assert sent_at(mail) == day(10, 9), "nobody is woken"
-    assert mail["From"] == "Convenor <bot@example.org>"
-    assert f"Harmattan: Tea?\n{site.url}/harmattan/P-1\n" in text_of(mail)
-    assert f"Sahel: Coffee?\n{site.url}/in/" in text_of(mail)
-    assert "can forward" not in text_of(mail)
-    assert [each.partition(" ")[2] for each in mail.get_all("Convenor-Record", ())] == [
+    (email,) = site.letters.take()
+    assert sent_at(email) == day(10, 9), "nobody is woken"
+    assert email["From"] == "Convenor <bot@example.org>"
+    assert f"Harmattan: Tea?\n{site.url}/harmattan/P-1\n" in text_of(email)
+    assert f"Sahel: Coffee?\n{site.url}/in/" in text_of(email)
+    assert "can forward" not in text_of(email)
+    assert [header.partition(" ")[2] for header in email.get_all("Convenor-Record", ())] == [
         "(Harmattan)",
         "(Sahel)",
     ]
@@ -158,8 +158,8 @@ async def test_who_chose_one_e_mail_a_week_reads_each_result_there_once(site: Si
     ana = site.world.person("ana")
     await ana.says('/poll open "Tea?" closes:"9 december 12:00"')
     await site.world.passes(days=1)
-    (mail,) = site.letters.take()
-    await amina.presses("One a week", await amina.reads(str(mail["List-Unsubscribe"]).strip("<>")))
+    (email,) = site.letters.take()
+    await amina.presses("One a week", await amina.reads(str(email["List-Unsubscribe"]).strip("<>")))
     await site.world.passes_until(day(9, 11))
     site.letters.take()
     await site.world.passes_until(day(22, 0))
@@ -180,7 +180,7 @@ async def test_no_minutes_are_sent_of_a_meeting_that_goes_on(site: Site) -> None
     await site.world.passes(minutes=20)
     assert not site.letters.take()
     await site.world.passes(hours=5)
-    assert [each["Subject"] for each in site.letters.take()] == ["Minutes: Harmattan met Tue 8 Dec"]
+    assert [message["Subject"] for message in site.letters.take()] == ["Minutes: Harmattan met Tue 8 Dec"]
 
 
 async def test_a_result_to_forward_tells_nobody_s_vote(site: Site, browser: Browser) -> None:
@@ -188,14 +188,14 @@ async def test_a_result_to_forward_tells_nobody_s_vote(site: Site, browser: Brow
     ana, ben = site.world.people("ana", "ben")
     await ben.says("/join government")
     await amina.presses("No", await amina.reads(await asked(site, "Tea?", "group_threshold:majority")))
-    for who in (ana, ben):
-        await who.says("/vote P-1 yes")
+    for actor in (ana, ben):
+        await actor.says("/vote P-1 yes")
     await ana.says("/poll close P-1")
     assert "civil society" in (await ana.says("/poll show P-1")).text
     await site.world.passes(days=1)
-    mail = site.letters.take()[-1]
-    assert mail["Subject"] == "Did not pass: Tea?"
-    assert "civil society" not in text_of(mail), "she is alone there"
+    email = site.letters.take()[-1]
+    assert email["Subject"] == "Did not pass: Tea?"
+    assert "civil society" not in text_of(email), "she is alone there"
     async with browser.page(width=320) as page:
-        await page.set_content(html_of(mail))
+        await page.set_content(html_of(email))
         assert not await faults(page)

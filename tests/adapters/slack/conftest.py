@@ -1,4 +1,4 @@
-"""A loopback Slack, and the whole bot beside it."""
+"""Fixtures for a fake Slack server and for the bot, either in-process or as a subprocess."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from tests.support.fork_server import Started
 from tests.support.program import environment, free_port, started
 
 SECRETS = ("hush", "a-long-random-text", "c0de")
-"""Of the tests of OAuth."""
+"""Secrets used by the OAuth tests, which must never appear in the log."""
 
 
 @dataclass(slots=True)
 class Bot:
-    """`convenor run` as a process of its own."""
+    """A `convenor run` subprocess that is connected to the fake Slack server."""
 
     slack: Loopback
     folder: Path
@@ -37,16 +37,16 @@ class Bot:
         return self.process is not None and self.process.returncode is None
 
     async def start(self, **more: str) -> None:
-        """With Socket Mode, unless SLACK_SIGNING_SECRET is given."""
-        way = {} if "SLACK_SIGNING_SECRET" in more else {"SLACK_APP_TOKEN": APP_TOKEN}
-        given = {
+        """Start the process in Socket Mode, or in HTTP mode if SLACK_SIGNING_SECRET is given."""
+        transport = {} if "SLACK_SIGNING_SECRET" in more else {"SLACK_APP_TOKEN": APP_TOKEN}
+        settings = {
             "SLACK_BOT_TOKEN": BOT_TOKEN,
             "CONVENOR_SLACK_API_URL": f"{self.slack.address}/api",
             "CONVENOR_WEB_PORT": str(self.port),
-            **way,
+            **transport,
             **more,
         }
-        env = environment(self.folder, **{name: value for name, value in given.items() if value})
+        env = environment(self.folder, **{name: value for name, value in settings.items() if value})
         with (self.folder / "log").open("ab") as log:
             self.process = started(["run", "--verbose"], self.folder, env, out=log, err=log)
 
@@ -54,19 +54,20 @@ class Bot:
         await self.slack.until(lambda: self.slack.sockets, f"a connection; {self.log()}")
 
     async def ends(self, number: int = signal.SIGTERM) -> int:
+        """Send a signal to the process and return its exit code."""
         assert self.process is not None
         if self.process.returncode is None:
             self.process.send_signal(number)
         return await self._over(PATIENCE)
 
     async def ended(self) -> int:
-        """By itself."""
+        """Wait for the process to exit without a signal, and return its exit code."""
         return await self._over(PATIENCE)
 
     async def _over(self, seconds: float) -> int:
         assert self.process is not None
         code = await asyncio.wait_for(self.process.wait(), seconds)
-        # Slack notices a moment later: the next connection is not to be taken for this one.
+        # Wait until the server notices, so that this connection is not mistaken for the next one.
         await self.slack.until(lambda: not self.slack.sockets, "the end of the connection")
         return code
 

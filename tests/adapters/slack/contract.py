@@ -1,7 +1,7 @@
-"""What Slack has published: schemas of blocks, views and manifests, and the reference of its methods.
+"""Slack's published contracts: schemas for blocks, views and manifests, and the API reference.
 
-They lie beside the repository (`shared/contracts/slack`); where they are absent, tests that need them are
-skipped and say so. CONVENOR_CONTRACTS names another folder.
+They are stored outside the repository, in `shared/contracts/slack` or under CONVENOR_CONTRACTS. Tests that
+need them are skipped, with a reason, if they are absent.
 """
 
 from __future__ import annotations
@@ -32,18 +32,18 @@ def _validator(name: str) -> Draft7Validator:
 
 
 def faults(schema: str, given: Any) -> list[str]:
-    """What is wrong by a schema, each with its place."""
+    """List the schema violations of an instance, each with its JSON path."""
     return [
-        f"{'/'.join(map(str, fault.instance_path))}: {fault.message[:300]}"
-        for fault in _validator(schema).iter_errors(given)
+        f"{'/'.join(map(str, error.instance_path))}: {error.message[:300]}"
+        for error in _validator(schema).iter_errors(given)
     ]
 
 
 def message_faults(blocks: Any) -> list[str]:
-    """The schemas know no charts yet. Slack's own library does."""
+    """List the schema violations of message blocks. Charts have no schema yet, so the Slack SDK checks them."""
     charts = [block for block in blocks if block["type"] == "data_visualization"]
     for chart in charts:
-        DataVisualizationBlock(**chart).to_dict()  # Raises what is wrong.
+        DataVisualizationBlock(**chart).to_dict()  # Raises if the block is invalid.
     rest = [block for block in blocks if block not in charts]
     return faults("slack-types-schema/MessageBlocks.limits.schema.json", rest) if rest else []
 
@@ -55,12 +55,12 @@ def view_faults(view: Any) -> list[str]:
 
 @cache
 def event(name: str) -> dict[str, Any]:
-    """What the reference says of an event."""
+    """Return the API reference entry for an event."""
     return dict(_read(f"slack-api-ref/events/{name}.json"))
 
 
 @cache
 def method(name: str) -> dict[str, Any] | None:
-    """What the reference says of a method."""
+    """Return the API reference entry for a method, or None if there is none."""
     file = FOLDER / "slack-api-ref" / "docs.slack.dev" / "methods" / f"{name}.json"
     return _read(str(file.relative_to(FOLDER))) if file.is_file() else None

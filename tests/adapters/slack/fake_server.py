@@ -1,7 +1,7 @@
-"""A Slack of our own on this machine: Web API, Socket Mode, response URLs, and faults on order.
+"""A fake Slack server on loopback, with the Web API, Socket Mode, response URLs and fault injection.
 
-It believes nothing: every call of the bot is held against the published reference of methods and the
-published schemas of blocks and views; what is wrong with one stands in `wrong`.
+Every call is validated against Slack's published method reference and its block and view schemas.
+Violations are collected in `FakeSlack.violations`.
 """
 
 from __future__ import annotations
@@ -23,34 +23,36 @@ TEAM, BOT, APP = "T0LOOP", "U0CONVENOR", "A0CONVENOR"
 BOT_TOKEN, APP_TOKEN = "xoxb-loopback", "xapp-loopback"
 PATIENCE = 60.0
 USES = 5
-"""Of one response URL."""
 OUR_ARGS = {"team_id"}
-"""Bolt adds it to every call; the documentation says that it is ignored."""
+"""Arguments that Bolt adds to every call and that Slack documents as ignored."""
 _OF_ALL = {"tokens.basic"}
-"""Every app has it."""
+"""Scopes that every app has."""
 Json = dict[str, Any]
 
 
 @dataclass(slots=True)
 class Message:
-    """As it stands now. `whom`: only this person sees it."""
+    """The current state of a message on the fake server."""
 
     channel: str
     ts: str
     text: str
     blocks: list[Json]
     whom: str = ""
+    """The only user who can see the message, or "" if everyone can."""
     thread: str = ""
     in_channel: bool = True
-    """Whether it is seen there, and not only in its thread."""
+    """Whether the message appears in the channel, and not only in its thread."""
     unasked: bool = False
-    """It was posted by itself."""
+    """Whether the bot posted it to a channel, as opposed to replying to a user."""
     edits: int = 0
     answers: str = ""
-    """The request that it answers, by its trigger; or the one that opened the window in which something was done.
-    Empty if it came without an address: to a mention, or unasked."""
+    """The trigger id of the request that it replies to, or of the request that opened its modal.
+
+    It is empty for replies to mentions and for channel posts.
+    """
     replaces: bool = False
-    """It takes the place of the message in which something was pressed."""
+    """Whether it replaces the message in which the user clicked."""
 
     @property
     def words(self) -> str:
@@ -58,11 +60,11 @@ class Message:
 
     @property
     def buttons(self) -> list[Json]:
-        return [each for each in self._elements if each["type"] == "button"]
+        return [element for element in self._elements if element["type"] == "button"]
 
     @property
     def selects(self) -> list[Json]:
-        return [each for each in self._elements if each["type"] == "static_select"]
+        return [element for element in self._elements if element["type"] == "static_select"]
 
     @property
     def _elements(self) -> list[Json]:
@@ -72,17 +74,20 @@ class Message:
 
 @dataclass(slots=True)
 class Fault:
-    """What a call is answered instead. `done`: it was done all the same, and the answer got lost."""
+    """A failure that replaces the response to one API call."""
 
     status: int = 200
     error: str = ""
     headers: dict[str, str] = field(default_factory=dict)
     done: bool = False
+    """Whether the call is still carried out, so that only its response is lost."""
     until: asyncio.Event | None = None
-    """It is answered as usual, once this has happened."""
+    """If set, the call succeeds, but only after this event."""
 
 
 class Loopback:
+    """A fake Slack workspace whose state tests can inspect and modify."""
+
     def __init__(self) -> None:
         self.calls: list[tuple[str, Json]] = []
         self.wrong: list[str] = []
@@ -91,41 +96,41 @@ class Loopback:
         self.homes: dict[str, Json] = {}
         self.people: dict[str, Json] = {}
         self.inside: set[str] | None = None
-        """The channels that the bot is a member of; None: all."""
+        """The channels that the bot is a member of, or None for all."""
         self.granted: set[str] = set()
-        """Optional scopes. What needs others is refused."""
+        """The optional scopes that were granted. Calls that need any other fail."""
         self.withheld: set[str] = set()
-        """Needed scopes that were not given."""
+        """The required scopes that were not granted."""
         self.outside: set[tuple[str, str]] = set()
-        """Channels, each with a person who is not in it."""
+        """Pairs of a channel and a user who is not in it."""
         self.private: set[str] = set()
-        """Channels that are. Nobody is told their names."""
+        """The private channels, whose names are omitted from payloads."""
         self.pinned: list[str] = []
         self.user_groups: dict[str, Json] = {}
         self.new_ids: dict[str, str] = {}
-        """Of people, once the workspace has become part of an organisation."""
+        """New user ids by old id, after a migration to Enterprise Grid."""
         self.faults: dict[str, deque[Fault | None]] = defaultdict(deque)
-        """What the next calls of each method meet; None meets nothing."""
+        """The faults for the next calls of each method. None lets a call succeed."""
         self.down: Fault | None = None
-        """What every call meets."""
+        """A fault that applies to every call."""
         self.refused_tokens: set[str] = set()
         self.acks: dict[str, asyncio.Future[Json]] = {}
         self.sockets: list[web.WebSocketResponse] = []
         self.greets = True
         self.ends_at_once = ""
-        """Why each new connection of Socket Mode is ended."""
+        """If set, every new Socket Mode connection is immediately disconnected with this reason."""
         self.opened = 0
         self.links = 0
         self._urls: dict[str, tuple[str, int]] = {}
-        """The channels of response URLs, and how often each was used, by the triggers of their requests."""
+        """The channel and use count of each response URL, by trigger id."""
         self._triggers: dict[str, str] = {}
-        """Who made each request."""
+        """The requesting user, by trigger id."""
         self._numbers = itertools.count(1)
         self._changed = asyncio.Condition()
         self._runner: web.AppRunner | None = None
         self.address = ""
 
-    # Living
+    # Lifecycle and helpers
 
     async def start(self) -> None:
         app = web.Application()
@@ -146,16 +151,16 @@ class Loopback:
         await self._runner.cleanup()
 
     async def until(self, look: Callable[[], Any], what: str = "") -> Any:
-        """What `look` gives once it gives something."""
+        """Wait until `condition` returns a truthy value, and return that value."""
         try:
             async with asyncio.timeout(PATIENCE), self._changed:
                 while not (value := look()):
                     await self._changed.wait()
                 return value
         except TimeoutError:
-            messages = [f"{one.channel} {one.whom}: {one.text}" for one in self.messages]
+            messages = [f"{message.channel} {message.whom}: {message.text}" for message in self.messages]
             raise AssertionError(
-                f"never: {what}; said: {messages}; calls: {[name for name, _ in self.calls]}"
+                f"timed out waiting for {what}; messages: {messages}; calls: {[name for name, _ in self.calls]}"
             ) from None
 
     async def _change(self) -> None:
@@ -170,13 +175,13 @@ class Loopback:
         return "privategroup" if channel in self.private else "tea"
 
     def called(self, method: str) -> list[Json]:
-        return [given for name, given in self.calls if name == method]
+        return [params for name, params in self.calls if name == method]
 
     def new(self, prefix: str) -> str:
         return f"{prefix}{next(self._numbers):06}"
 
     def trigger(self, user: str) -> str:
-        """With it a window opens for this person. It stands for their request."""
+        """Issue a trigger id, which identifies a user's request and allows a modal to be opened."""
         trigger = self.new("trigger")
         self._triggers[trigger] = user
         return trigger
@@ -186,19 +191,19 @@ class Loopback:
         return f"{self.address}/respond/{trigger}"
 
     def request_of(self, payload: Json) -> str:
-        """What its answers say that they answer (`Message.answers`)."""
-        window = self.views.get(payload.get("view", {}).get("id", ""))
-        if window is not None:
-            return str(window["request"])
+        """Return the value that replies to this payload have in `FakeMessage.request_id`."""
+        view = self.views.get(payload.get("view", {}).get("id", ""))
+        if view is not None:
+            return str(view["request"])
         return str(payload.get("response_url", "")).rpartition("/")[2] or str(payload.get("trigger_id", ""))
 
     # Web API
 
     async def _api(self, request: web.Request) -> web.Response:
         method = request.match_info["method"]
-        given = await self._given(method, request)
-        token = request.headers.get("Authorization", "").removeprefix("Bearer ") or given.pop("token", "")
-        self.calls.append((method, given))
+        params = await self._given(method, request)
+        token = request.headers.get("Authorization", "").removeprefix("Bearer ") or params.pop("token", "")
+        self.calls.append((method, params))
         fault = self.down or (self.faults[method].popleft() if self.faults[method] else None)
         try:
             if fault is not None and fault.until is not None:
@@ -212,11 +217,13 @@ class Loopback:
             if token != expected or token in self.refused_tokens:
                 return web.json_response({"ok": False, "error": "invalid_auth"})
             self._must_be_granted(method)
-            answer = getattr(self, "_" + method.replace(".", "_"))(given)
+            response = getattr(self, "_" + method.replace(".", "_"))(params)
             scopes = {"x-oauth-scopes": ",".join(sorted(self.scopes))}
-            return self._failed(fault) if fault else web.json_response({"ok": True, **answer}, headers=scopes)
-        except _Refused as refused:
-            return web.json_response({"ok": False, "error": str(refused)})
+            return (
+                self._failed(fault) if fault else web.json_response({"ok": True, **response}, headers=scopes)
+            )
+        except _Refused as error:
+            return web.json_response({"ok": False, "error": str(error)})
         finally:
             await self._change()
 
@@ -230,30 +237,30 @@ class Loopback:
 
     async def _given(self, method: str, request: web.Request) -> Json:
         if request.content_type == "application/json":
-            given: Json = await request.json()
+            params: Json = await request.json()
         else:
-            given = {name: _read(str(value)) for name, value in (await request.post()).items()}
-        given |= {name: _read(value) for name, value in request.query.items()}
-        self._check(method, given, request.content_type == "application/json")
-        return given
+            params = {name: _read(str(value)) for name, value in (await request.post()).items()}
+        params |= {name: _read(value) for name, value in request.query.items()}
+        self._check(method, params, request.content_type == "application/json")
+        return params
 
     def _check(self, method: str, given: Json, as_json: bool) -> None:
         if not contract.FOLDER.is_dir():
             return
-        known = contract.method(method)
-        if known is None:
+        spec = contract.method(method)
+        if spec is None:
             self.wrong.append(f"{method}: no such method")
             return
-        args = known["args"]
-        odd = set(given) - set(args["properties"]) - OUR_ARGS - {"token"}
-        lacking = set(args.get("required", ())) - set(given) - {"token"}
-        if odd or lacking:
-            self.wrong.append(f"{method}: unknown {odd}, missing {lacking}")
-        if as_json and not known.get("json_input_supported"):
+        args = spec["args"]
+        unknown = set(given) - set(args["properties"]) - OUR_ARGS - {"token"}
+        missing = set(args.get("required", ())) - set(given) - {"token"}
+        if unknown or missing:
+            self.wrong.append(f"{method}: unknown {unknown}, missing {missing}")
+        if as_json and not spec.get("json_input_supported"):
             self.wrong.append(f"{method} takes no JSON")
         self._check_blocks(method, given)
-        for fault in contract.view_faults(given["view"]) if given.get("view") else ():
-            self.wrong.append(f"{method}: {fault}")
+        for error in contract.view_faults(given["view"]) if given.get("view") else ():
+            self.wrong.append(f"{method}: {error}")
         if len(str(given.get("text", ""))) > 4000:
             self.wrong.append(f"{method}: text too long")
 
@@ -291,10 +298,10 @@ class Loopback:
         return {"user": self.people[given["user"]]}
 
     def _users_list(self, given: Json) -> Json:
-        everybody = list(self.people.values())
-        begin, size = int(given.get("cursor") or 0), int(given["limit"])
-        more = str(begin + size) if begin + size < len(everybody) else ""
-        return {"members": everybody[begin : begin + size], "response_metadata": {"next_cursor": more}}
+        users = list(self.people.values())
+        start, size = int(given.get("cursor") or 0), int(given["limit"])
+        next_cursor = str(start + size) if start + size < len(users) else ""
+        return {"members": users[start : start + size], "response_metadata": {"next_cursor": next_cursor}}
 
     def _conversations_info(self, given: Json) -> Json:
         is_private = given["channel"] in self.private
@@ -305,13 +312,13 @@ class Loopback:
         return {"channel": {"id": given["channel"], "is_private": is_private, "context_team_id": TEAM}}
 
     def _conversations_members(self, given: Json) -> Json:
-        """Slack may give fewer than were asked for."""
+        """Return about half of the members per page, since Slack may return fewer than requested."""
         self._conversations_info(given)
         members = [user for user in self.people if (given["channel"], user) not in self.outside]
-        begin = int(given.get("cursor") or 0)
-        end = begin + len(members) // 2 + 1
+        start = int(given.get("cursor") or 0)
+        end = start + len(members) // 2 + 1
         return {
-            "members": members[begin:end],
+            "members": members[start:end],
             "response_metadata": {"next_cursor": str(end) * (end < len(members))},
         }
 
@@ -320,13 +327,15 @@ class Loopback:
         return {"team_id": TEAM, "enterprise_id": "E0ALL", "user_id_map": new, "invalid_user_ids": []}
 
     def _usergroups_list(self, given: Json) -> Json:
-        wanted = [
-            one
-            for one in self.user_groups.values()
-            if given.get("include_disabled") or not one["date_delete"]
+        groups = [
+            group
+            for group in self.user_groups.values()
+            if given.get("include_disabled") or not group["date_delete"]
         ]
         return {
-            "usergroups": [{name: value for name, value in one.items() if name != "users"} for one in wanted]
+            "usergroups": [
+                {name: value for name, value in group.items() if name != "users"} for group in groups
+            ]
         }
 
     def _usergroups_users_list(self, given: Json) -> Json:
@@ -340,16 +349,16 @@ class Loopback:
         return {"usergroup": self.user_groups[given["usergroup"]]}
 
     def _must_be_granted(self, method: str) -> None:
-        """By the published reference."""
-        known = contract.method(method) if contract.FOLDER.is_dir() else None
-        one_of = set(known["scope"].get("bot") or ()) if known else set()
-        if one_of - _OF_ALL and not one_of & self.scopes:
+        """Fail unless the app has one of the scopes that the API reference lists for the method."""
+        spec = contract.method(method) if contract.FOLDER.is_dir() else None
+        accepted = set(spec["scope"].get("bot") or ()) if spec else set()
+        if accepted - _OF_ALL and not accepted & self.scopes:
             raise _Refused("missing_scope")
 
     def tells(self, event: str) -> bool:
-        """Whether an app with these scopes hears of such an event."""
-        known = contract.event(event)["scopes"] if contract.FOLDER.is_dir() else ()
-        scopes = {scope.replace(".", ":") for scope in known}
+        """Return whether the app's scopes allow it to receive this event."""
+        listed = contract.event(event)["scopes"] if contract.FOLDER.is_dir() else ()
+        scopes = {scope.replace(".", ":") for scope in listed}
         return not scopes or bool(scopes & self.scopes)
 
     def _chat_postMessage(self, given: Json) -> Json:  # noqa: N802 - as Slack spells it
@@ -359,7 +368,7 @@ class Loopback:
         elif self.inside is not None and channel not in self.inside:
             raise _Refused("not_in_channel")
         message = self._keep(channel, given)
-        message.unasked = channel[:1] != "D"  # An answer to a shortcut comes privately, too.
+        message.unasked = channel[:1] != "D"  # Replies to shortcuts also arrive as direct messages.
         return {"channel": channel, "ts": message.ts, "message": {"text": message.text, "ts": message.ts}}
 
     def _chat_postEphemeral(self, given: Json) -> Json:  # noqa: N802
@@ -376,10 +385,14 @@ class Loopback:
         raise _Refused("message_not_found")
 
     def _chat_delete(self, given: Json) -> Json:
-        there = [one for one in self.messages if (one.channel, one.ts) == (given["channel"], given["ts"])]
-        if not there:
+        matches = [
+            message
+            for message in self.messages
+            if (message.channel, message.ts) == (given["channel"], given["ts"])
+        ]
+        if not matches:
             raise _Refused("message_not_found")
-        self.messages.remove(there[0])
+        self.messages.remove(matches[0])
         return {"channel": given["channel"], "ts": given["ts"]}
 
     def _pins_add(self, given: Json) -> Json:
@@ -395,9 +408,9 @@ class Loopback:
     def _views_open(self, given: Json) -> Json:
         if given["trigger_id"] not in self._triggers:
             raise _Refused("expired_trigger_id")
-        whom = self._triggers[given["trigger_id"]]
+        user = self._triggers[given["trigger_id"]]
         return self._seen(
-            {**given["view"], "id": self.new("V"), "whom": whom, "request": given["trigger_id"]}
+            {**given["view"], "id": self.new("V"), "whom": user, "request": given["trigger_id"]}
         )
 
     def _views_update(self, given: Json) -> Json:
@@ -406,7 +419,7 @@ class Loopback:
         return self._seen({**self.views[given["view_id"]], **given["view"]})
 
     def _seen(self, view: Json) -> Json:
-        """A window. One that asks for nothing is an answer, like a message."""
+        """Store a modal. One without a submit button is a reply, so it is also recorded as a message."""
         self.views[view["id"]] = view | {"hash": self.new("h")}
         if "submit" not in view:
             text = "\n".join(limit_checks.texts(view["blocks"]))
@@ -432,10 +445,10 @@ class Loopback:
         self.messages.append(message)
         return message
 
-    # Answers
+    # Replies
 
     async def shows(self, payload: Json, answer: Json) -> None:
-        """What came with the acknowledgement of a command."""
+        """Record the reply that came with a slash command's acknowledgement."""
         self._check_blocks("acknowledgement", answer)
         self._answer(payload["channel_id"], payload["user_id"], answer, self.request_of(payload))
         await self._change()
@@ -448,7 +461,7 @@ class Loopback:
 
     def _check_blocks(self, where: str, message: Json) -> None:
         blocks = message.get("blocks") if contract.FOLDER.is_dir() else None
-        self.wrong += [f"{where}: {fault}" for fault in contract.message_faults(blocks)] if blocks else []
+        self.wrong += [f"{where}: {error}" for error in contract.message_faults(blocks)] if blocks else []
 
     async def _respond(self, request: web.Request) -> web.Response:
         trigger = request.match_info["trigger"]
@@ -456,9 +469,9 @@ class Loopback:
         if uses >= USES:
             return web.Response(status=404, text="used_url")
         self._urls[trigger] = (channel, uses + 1)
-        given = await request.json()
-        self._check_blocks("response_url", given)
-        self._answer(channel, self._triggers[trigger], given, trigger)
+        params = await request.json()
+        self._check_blocks("response_url", params)
+        self._answer(channel, self._triggers[trigger], params, trigger)
         await self._change()
         return web.Response(text="ok")
 
@@ -467,7 +480,7 @@ class Loopback:
     async def _link(self, request: web.Request) -> web.WebSocketResponse:
         socket = web.WebSocketResponse()
         await socket.prepare(request)
-        if request.transport is None:  # The bot was killed meanwhile. We would never hear of its end.
+        if request.transport is None:  # The bot was killed in the meantime, so no close frame would arrive.
             return socket
         if self.greets:
             await socket.send_json(
@@ -480,29 +493,29 @@ class Loopback:
         await self._change()
         async for message in socket:
             if message.type is WSMsgType.TEXT:
-                answer = json.loads(message.data)
-                waiting = self.acks.pop(answer.get("envelope_id", ""), None)
-                if waiting is not None and not waiting.done():
-                    waiting.set_result(answer.get("payload") or {})
+                response = json.loads(message.data)
+                future = self.acks.pop(response.get("envelope_id", ""), None)
+                if future is not None and not future.done():
+                    future.set_result(response.get("payload") or {})
         self.sockets.remove(socket)
         await self._change()
         return socket
 
     async def send(self, kind: str, payload: Json, **more: Any) -> Json:
-        """Sends an envelope; returns what it was acknowledged with."""
+        """Send a Socket Mode envelope and return the payload of its acknowledgement."""
         await self.until(lambda: self.sockets, "a connection")
         envelope = self.new("e")
-        waiting: asyncio.Future[Json] = asyncio.get_running_loop().create_future()
-        self.acks[envelope] = waiting
+        future: asyncio.Future[Json] = asyncio.get_running_loop().create_future()
+        self.acks[envelope] = future
         await self.sockets[-1].send_json({"envelope_id": envelope, "type": kind, "payload": payload, **more})
         async with asyncio.timeout(PATIENCE):
-            return await waiting
+            return await future
 
 
 class _Refused(Exception):
-    """`str()` is the code of the error."""
+    """A Web API error, whose message is the error code."""
 
 
 def _read(value: str) -> Any:
-    """A field of a form: JSON where it is an object or a list."""
+    """Decode a form field as JSON if it is an object or an array."""
     return json.loads(value) if value[:1] in ("{", "[") else value

@@ -1,4 +1,4 @@
-"""Slack's side of the bot in the process of the test, with an engine and a database behind it."""
+"""An in-process Slack adapter with a real engine and database, connected to the fake server."""
 
 from __future__ import annotations
 
@@ -32,8 +32,10 @@ SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message=
 
 @dataclass(slots=True)
 class Rig:
-    """Slack's side of the bot in this process, with a shortcut on messages. It has more patience than Slack: what
-    takes longer is tested with the patience that it needs."""
+    """The in-process Slack adapter, with one message shortcut.
+
+    Its acknowledgement timeout is much longer than Slack's. Tests of slow requests set their own.
+    """
 
     slack: Loopback
     app: App
@@ -43,13 +45,13 @@ class Rig:
     http: Http
 
     async def posts(self) -> None:
-        """Everything that is due."""
+        """Run all due jobs and deliver the pending messages."""
         await self.app.scheduler.run_pending()
 
     async def deliver(self, kind: str, payload: dict[str, Any]) -> dict[str, Any]:
-        sent = await self.sends(kind, payload)
-        assert sent.status == 200, sent
-        return dict(json.loads(sent.body)) if sent.body.startswith(b"{") else {}
+        response = await self.sends(kind, payload)
+        assert response.status == 200, response
+        return dict(json.loads(response.body)) if response.body.startswith(b"{") else {}
 
     async def sends(self, kind: str, payload: dict[str, Any]) -> HttpResponse:
         body, content_type = body_of(kind, payload)
@@ -63,7 +65,7 @@ class Rig:
 async def rigged(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
     workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
-    # On the same day for every test: "friday" is not the same on a Friday.
+    # Every test starts on the same day, because "friday" means something else on a Friday.
     app = build(
         database_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))}, clock=VirtualClock(START)
     )
@@ -75,17 +77,17 @@ async def rigged(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
 
 @asynccontextmanager
 async def beside(slack: Loopback, workspaces: Workspaces, app: App) -> AsyncIterator[Rig]:
-    """People in this Slack reach a bot that may be on other platforms, too."""
-    answers = Responder(workspaces, PATIENCE)
-    names = Directory(workspaces)
-    reception = InteractionDispatcher(app.engine, names, answers, UserGroups(workspaces, names))
-    listening = Listeners(
+    """Connect the fake Slack to an existing app, which may also serve other platforms."""
+    responder = Responder(workspaces, PATIENCE)
+    directory = Directory(workspaces)
+    dispatcher = InteractionDispatcher(app.engine, directory, responder, UserGroups(workspaces, directory))
+    listeners = Listeners(
         workspaces,
-        reception,
-        answers,
+        dispatcher,
+        responder,
         {"poll open": SHORTCUT},
         None,
-        SlackMemberEvents(app.engine, names, workspaces),
+        SlackMemberEvents(app.engine, directory, workspaces),
     )
-    yield Rig(slack, app, workspaces, answers, listening, Http(SECRET, SystemClock(), listening.app))
-    await listening.close()
+    yield Rig(slack, app, workspaces, responder, listeners, Http(SECRET, SystemClock(), listeners.app))
+    await listeners.close()

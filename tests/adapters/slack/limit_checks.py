@@ -1,4 +1,4 @@
-"""Whether a view fits Slack, by its documented limits: quick enough for every view of every story."""
+"""Assertions for Slack's documented limits, fast enough to run on every message of every scenario."""
 
 from __future__ import annotations
 
@@ -17,8 +17,10 @@ from bot.blocks import Block
 from bot.models.interactions import Form, MessageContent, UserLocale
 
 STORY_LANGUAGES = ("en", "fr")
-"""In which each message of each story is looked at. Others are in the month of tests/integration/test_french.py: so a
-language costs seconds."""
+"""The languages in which every scenario's messages are checked.
+
+The others are covered by tests/integration/test_french.py, so that each adds only seconds.
+"""
 BLOCKS, VIEW_BLOCKS = 50, 100
 _BARE = re.compile(
     r"(?<![\w/.:~<-])/(group|member|poll|objection|decision|rota|action|reminder|digest|record|charter|me|help|privacy"
@@ -50,14 +52,14 @@ def check_rendered(rendered: Rendered) -> None:
     assert sum(len(text) for text in texts(rendered.blocks)) <= 13_000
     assert sum(block["type"] == "table" for block in rendered.blocks) <= 1
     rows = [block["elements"] for block in rendered.blocks if block["type"] == "actions"]
-    ids = [each["action_id"] for row in rows for each in row]
+    ids = [element["action_id"] for row in rows for element in row]
     assert len(ids) == len(set(ids))
     for block in rendered.blocks:
         check_block(block)
 
 
 def check_commands(*texts: str) -> None:
-    """Every command that is named can be typed in Slack as it stands there."""
+    """Assert that every command in the texts can be typed in Slack as written."""
     for text in texts:
         for line in text.split("\n"):
             match = None if "/" not in line else _BARE.search(line)
@@ -75,7 +77,7 @@ def check_block(block: dict[str, Any]) -> None:
         case "divider":
             pass
         case "data_visualization":
-            DataVisualizationBlock(**block).to_dict()  # Raises what is wrong.
+            DataVisualizationBlock(**block).to_dict()  # Raises if the block is invalid.
         case "table":
             TableBlock(**block).to_dict()
         case "context":
@@ -94,7 +96,7 @@ def check_block(block: dict[str, Any]) -> None:
             assert 0 < len(block["block_id"]) <= 255
             check_input(block["element"])
         case other:
-            raise AssertionError(f"no block of ours: {other}")
+            raise AssertionError(f"unexpected block type: {other}")
 
 
 def check_pressed(element: dict[str, Any]) -> None:
@@ -108,10 +110,10 @@ def check_pressed(element: dict[str, Any]) -> None:
             for option in element["options"]:
                 check_text(option.get("description", option["text"]), 75, "plain_text")
             labels = [option["text"]["text"] for option in element["options"]]
-            assert len(set(labels)) == len(labels), "what reads alike cannot be told apart"
+            assert len(set(labels)) == len(labels), "option labels must be distinct"
             check_input(element)
         case other:
-            raise AssertionError(f"nothing of ours: {other}")
+            raise AssertionError(f"unexpected element type: {other}")
 
 
 def check_input(element: dict[str, Any]) -> None:
@@ -120,8 +122,8 @@ def check_input(element: dict[str, Any]) -> None:
             assert 0 < element["max_length"] <= 3000
             assert len(element.get("initial_value", "")) <= element["max_length"]
         case "static_select" | "multi_static_select" | "radio_buttons" | "checkboxes":
-            most = 100 if element["type"].endswith("select") else 10
-            assert 0 < len(element["options"]) <= most
+            max_options = 100 if element["type"].endswith("select") else 10
+            assert 0 < len(element["options"]) <= max_options
             for option in element["options"]:
                 check_text(option["text"], 75, "plain_text")
                 check_text(option.get("description", option["text"]), 75, "plain_text")
@@ -137,14 +139,14 @@ def check_input(element: dict[str, Any]) -> None:
         case "users_select":
             assert element.get("initial_user", "U").isalnum()
         case other:
-            raise AssertionError(f"no input of ours: {other}")
+            raise AssertionError(f"unexpected input type: {other}")
 
 
 def check_text(text: dict[str, Any], most: int, kind: str = "") -> None:
     assert 0 < len(text["text"].strip()) <= len(text["text"]) <= most, text
     assert text["type"] in ((kind,) if kind else TEXTS)
     if text["type"] == "mrkdwn":
-        assert text["verbatim"] is True, "Slack would look for names in it"
+        assert text["verbatim"] is True, "Slack would link names in this text"
 
 
 def texts(blocks: Sequence[dict[str, Any]]) -> list[str]:
@@ -163,4 +165,4 @@ def check_slack_form(form: Form) -> None:
         check_block(block)
     ids = [block["block_id"] for block in view["blocks"] if block["type"] == "input"]
     assert len(ids) == len(set(ids))
-    assert ids, "a modal without anything to fill in"
+    assert ids, "the modal has no inputs"

@@ -1,4 +1,4 @@
-"""Windows as modals of Slack: an element for each sort of field, and what comes back."""
+"""Tests for rendering forms as Slack modals and parsing their submissions."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def elements(view: dict[str, Any]) -> dict[str, dict[str, Any]]:
     }
 
 
-def test_a_window_has_its_title_its_question_its_labels_and_its_button() -> None:
+def test_modal_has_title_question_labels_and_submit_button() -> None:
     texts, choices = map(asked, sample_forms.forms("slack"))
     assert (texts["title"]["text"], texts["submit"]["text"]) == ("New poll", "Post poll")
     question, answers, *_ = texts["blocks"]
@@ -42,7 +42,7 @@ def test_a_window_has_its_title_its_question_its_labels_and_its_button() -> None
     assert choices["blocks"][0]["text"]["text"] == "*Which days suit you?*"
 
 
-def test_long_answers_that_differ_at_their_end_are_numbered() -> None:
+def test_truncated_option_labels_are_numbered() -> None:
     choices = tuple(Suggestion(end, verbatim(f"{'The long way round ' * 5}{end}")) for end in "AB")
     form = Form(
         "poll vote",
@@ -54,7 +54,7 @@ def test_long_answers_that_differ_at_their_end_are_numbered() -> None:
     assert (first["text"]["text"][:5], second["text"]["text"][:5]) == ("1. Th", "2. Th")
 
 
-def test_each_sort_of_field_has_its_element_filled_in() -> None:
+def test_each_field_type_has_a_prefilled_element() -> None:
     texts, choices = (elements(asked(form)) for form in sample_forms.forms("slack"))
     assert texts == {
         "question": {
@@ -84,42 +84,42 @@ def test_each_sort_of_field_has_its_element_filled_in() -> None:
     }
 
 
-def test_whom_slack_lets_nobody_pick_is_named() -> None:
+def test_user_selects_fall_back_to_text_inputs() -> None:
     for form in (*sample_forms.forms("discord"), *sample_forms.forms("slack")):
-        named = elements(asked(form, plainly=True))
-        people = {name: each for name, each in named.items() if name in ("who", "guests")}
-        assert [each["initial_value"] for each in people.values()] in (["@ana"], ["@ana, @ben"])
+        inputs = elements(asked(form, plainly=True))
+        user_inputs = {name: element for name, element in inputs.items() if name in ("who", "guests")}
+        assert [element["initial_value"] for element in user_inputs.values()] in (["@ana"], ["@ana, @ben"])
 
 
-def test_a_choice_can_be_explained() -> None:
+def test_option_can_have_a_description() -> None:
     choice = Suggestion("consent", Text("Consent"), Text("It passes unless somebody objects."))
     field = FormField("rules", Text("Rules"), FieldType.MENU, choices=(choice,))
     (element,) = elements(asked(Form("tea", Text("Rules"), (field,), "d1"))).values()
     assert element["options"][0]["description"]["text"] == "It passes unless somebody objects."
 
 
-def test_a_fault_stands_below_its_field_when_the_window_opens() -> None:
-    fault = Text("Too odd.")
-    field = FormField("text", Text("Text"), value="x", fault=fault)
+def test_field_error_is_shown_below_its_input_on_opening() -> None:
+    error = Text("Too odd.")
+    field = FormField("text", Text("Text"), value="x", fault=error)
     form = Form(
         "tea",
         Text("Tea"),
         (field,),
         "d1",
-        faults=(FieldError("text", fault), FieldError("", Text("Not now."))),
+        faults=(FieldError("text", error), FieldError("", Text("Not now."))),
     )
     above, _, below = asked(form)["blocks"]
     assert (above["text"]["text"], below["elements"][0]["text"]) == ("Not now.", "Too odd.")
 
 
-def test_what_is_too_long_for_an_input_stays_in_the_draft() -> None:
+def test_overlong_value_stays_in_the_draft() -> None:
     fields = (FormField("text", Text("Text"), value="x" * 3500, most=4000), FormField("who", Text("Who?")))
     view = asked(Form("tea", Text("Tea"), fields, "d1"))
     assert list(elements(view)) == ["who"]
     assert "3,500 characters" in view["blocks"][0]["text"]["text"]
 
 
-def test_what_comes_back_is_what_would_be_typed() -> None:
+def test_view_state_is_parsed_to_command_text() -> None:
     state: dict[str, dict[str, Any]] = {
         "text": {"type": "plain_text_input", "value": "Tea?"},
         "best": {"type": "radio_buttons", "selected_option": {"value": "tue"}},
@@ -138,28 +138,28 @@ def test_what_comes_back_is_what_would_be_typed() -> None:
         "who": "<@U1>",
         "guests": "<@U1> | <@U2>",
     }
-    nothing = {name: {"value": dict.fromkeys(element)} for name, element in state.items()}
-    assert set(values_of(nothing).values()) == {""}
+    empty = {name: {"value": dict.fromkeys(element)} for name, element in state.items()}
+    assert set(values_of(empty).values()) == {""}
 
 
-def test_a_fault_stands_under_its_field_and_one_of_no_field_under_the_last() -> None:
-    faults = (
+def test_errors_without_an_input_go_below_the_last_one() -> None:
+    field_errors = (
         FieldError("who", Text("Who is that?")),
         FieldError("region", Text("is odd.")),
         FieldError("", Text("No.")),
     )
-    assert errors(faults, ["who", "stakeholder"], EN) == {
+    assert errors(field_errors, ["who", "stakeholder"], EN) == {
         "who": "Who is that?",
         "stakeholder": "region: is odd. No.",
     }
-    parts = (FieldError("choice", Text("Twice.")), FieldError("secret", Text("Not here.")))
-    assert errors(parts, ["choice 1", "choice 2", "+binding+secret"], EN) == {
+    part_errors = (FieldError("choice", Text("Twice.")), FieldError("secret", Text("Not here.")))
+    assert errors(part_errors, ["choice 1", "choice 2", "+binding+secret"], EN) == {
         "choice 1": "Twice.",
         "+binding+secret": "Not here.",
     }
 
 
-def test_a_modal_remembers_where_it_was_asked_for() -> None:
+def test_origin_round_trips_through_metadata() -> None:
     origin = Origin("slack:T1/C1", "https://hooks.slack.com/1", "d1", "member add", home=True)
     assert Origin.unpacked(origin.packed()) == origin
     assert Origin.unpacked(Origin("slack:T1/C1", "x" * 4000).packed()) == Origin("slack:T1/C1")
@@ -168,15 +168,15 @@ def test_a_modal_remembers_where_it_was_asked_for() -> None:
             Origin.unpacked(forged)
 
 
-def test_an_answer_can_be_a_modal() -> None:
+def test_reply_modal_has_no_submit_button() -> None:
     view = answer_view((Paragraph(Text("Done.")),), EN, Origin(""))
     assert "submit" not in view
     if contract.FOLDER.is_dir():
         assert contract.view_faults(view) == []
 
 
-def test_a_text_to_copy_stands_in_a_field() -> None:
-    said = Text("P-1, 8 December. The group adopted: “Tea & cake?”")
-    view = answer_view((Quote(said, copied=True),), EN, Origin("slack:T1/C1"), Text("P-1"))
+def test_copyable_text_is_shown_in_an_input() -> None:
+    text = Text("P-1, 8 December. The group adopted: “Tea & cake?”")
+    view = answer_view((Quote(text, copied=True),), EN, Origin("slack:T1/C1"), Text("P-1"))
     assert contract.view_faults(view) == [] if contract.FOLDER.is_dir() else True
     assert elements(view)["copy0"]["initial_value"] == "P-1, 8 December. The group adopted: “Tea & cake?”"

@@ -1,4 +1,4 @@
-"""People in the loopback Slack: they type, press, fill in and look, by either transport."""
+"""Simulated Slack users who send commands, click buttons and submit modals over either transport."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ SECRET = "shhh"
 CHANNEL = "C0TEA"
 HOME = "V0HOME"
 VIEW = ("id", "hash", "type", "callback_id", "private_metadata", "blocks", "title")
-"""What comes back of a view."""
+"""The keys of a view that Slack includes in payloads."""
 Deliver = Callable[[str, Json], Awaitable[Json]]
-"""(kind of envelope, payload): what it was acknowledged with."""
+"""A function that sends a payload of a given envelope type and returns its acknowledgement."""
 
 
 def by_socket(slack: Loopback) -> Deliver:
@@ -44,7 +44,7 @@ def by_http(url: str) -> Deliver:
 
 
 def body_of(kind: str, payload: Json) -> tuple[bytes, str]:
-    """A payload as Slack posts it, and its content type."""
+    """Return the HTTP body and content type that Slack uses for a payload."""
     if kind == "events_api":
         return json.dumps(payload).encode(), "application/json"
     form = payload if kind == "slash_commands" else {"payload": json.dumps(payload)}
@@ -58,14 +58,17 @@ def signed(body: bytes, *, secret: str = SECRET, stamp: str = "") -> dict[str, s
 
 
 async def post(url: str, body: bytes, kind: str, headers: Mapping[str, str] | None = None) -> tuple[int, str]:
-    sent = {"Content-Type": kind, **(signed(body) if headers is None else headers)}
-    async with ClientSession() as session, session.post(url, data=BytesIO(body), headers=sent) as answer:
-        return answer.status, await answer.text()
+    all_headers = {"Content-Type": kind, **(signed(body) if headers is None else headers)}
+    async with (
+        ClientSession() as session,
+        session.post(url, data=BytesIO(body), headers=all_headers) as response,
+    ):
+        return response.status, await response.text()
 
 
 @dataclass(slots=True)
 class Member:
-    """Somebody in the workspace."""
+    """A user in the fake workspace."""
 
     slack: Loopback
     deliver: Deliver
@@ -77,9 +80,9 @@ class Member:
         return {"id": self.id, "username": self.name, "name": self.name, "team_id": TEAM}
 
     def _base(self, channel: str = "") -> Json:
-        """`channel`: where it can be answered."""
+        """Build the common payload fields, with a response URL if a channel is given."""
         trigger = self.slack.trigger(self.id)
-        answered = {"response_url": self.slack.response_url(channel, trigger)} if channel else {}
+        response_url = {"response_url": self.slack.response_url(channel, trigger)} if channel else {}
         return {
             "team": {"id": TEAM, "domain": "loop"},
             "user": self._user,
@@ -88,7 +91,7 @@ class Member:
             "trigger_id": trigger,
             "is_enterprise_install": False,
             "enterprise": None,
-            **answered,
+            **response_url,
         }
 
     def typed(self, text: str, channel: str = CHANNEL, command: str = "/wg") -> Json:
@@ -110,80 +113,89 @@ class Member:
         }
 
     async def asks(self, kind: str, payload: Json) -> Message:
-        """Sends something; returns the answer to it, whatever else arrives meanwhile."""
+        """Send a payload and return the reply to it, ignoring any other messages."""
         request = self.slack.request_of(payload)
 
-        def answers() -> list[Message]:
-            """Those without an address are for mentions. What we post unasked is none."""
-            return [one for one in self.heard() if one.answers == request or not (one.answers or one.unasked)]
+        def list_replies() -> list[Message]:
+            """Include replies without a request id, which answer mentions, but not channel posts."""
+            return [
+                message
+                for message in self.heard()
+                if message.answers == request or not (message.answers or message.unasked)
+            ]
 
-        before = len(answers())
+        before = len(list_replies())
         await self.sends(kind, payload)
-        messages = await self.slack.until(lambda: answers()[before:], f"an answer to {self.name}: {payload}")
+        messages = await self.slack.until(
+            lambda: list_replies()[before:], f"an answer to {self.name}: {payload}"
+        )
         message: Message = messages[0]
         return message
 
     async def asks_for_modal(self, kind: str, payload: Json) -> Json:
-        """Sends something; returns the modal that it opens, or what stands in its own one afterwards."""
+        """Send a payload and return the modal that it opens or updates."""
         request = self.slack.request_of(payload)
 
-        def shown() -> dict[str, Json]:
+        def get_views() -> dict[str, Json]:
             return {view["hash"]: view for view in self.slack.views.values() if view["request"] == request}
 
-        before = shown()
+        before = get_views()
         await self.sends(kind, payload)
-        opened = await self.slack.until(lambda: shown().keys() - before, f"a modal after {payload}")
-        return shown()[opened.pop()]
+        opened = await self.slack.until(lambda: get_views().keys() - before, f"a modal after {payload}")
+        return get_views()[opened.pop()]
 
     async def sends(self, kind: str, payload: Json) -> None:
-        """What a command is acknowledged with is shown. Nothing else brings anything with it, but a modal that was
-        sent in may say that its answer takes longer: then it stays open, and has the answer later."""
-        answer = await self.deliver(kind, payload)
-        if answer and kind == "slash_commands":
-            await self.slack.shows(payload, answer)
-        elif answer:
-            assert "Working on it" in str(answer), answer
-            self.slack.views[payload["view"]["id"]] |= answer["view"]
+        """Send a payload and apply its acknowledgement as Slack would.
+
+        A slash command's acknowledgement may contain the reply. A view submission's may contain the
+        progress view, which keeps the modal open. Any other content fails the test.
+        """
+        response = await self.deliver(kind, payload)
+        if response and kind == "slash_commands":
+            await self.slack.shows(payload, response)
+        elif response:
+            assert "Working on it" in str(response), response
+            self.slack.views[payload["view"]["id"]] |= response["view"]
 
     async def types(self, text: str, channel: str = CHANNEL) -> Message:
-        """Types `/wg …`; returns the answer."""
+        """Run `/wg …` and return the reply."""
         return await self.asks("slash_commands", self.typed(text, channel))
 
     async def opens(self, text: str, channel: str = CHANNEL) -> Json:
-        """Types something that a modal is the answer to."""
+        """Run `/wg …` and return the modal that it opens."""
         return await self.asks_for_modal("slash_commands", self.typed(text, channel))
 
     def heard(self) -> list[Message]:
-        """What only this person sees, in channels and privately."""
-        return [one for one in self.slack.messages if self.id in (one.whom, one.channel[1:])]
+        """List the ephemeral and direct messages that this user has received."""
+        return [message for message in self.slack.messages if self.id in (message.whom, message.channel[1:])]
 
     def pressed(self, message: Message, button: Json, *, at: str = "") -> Json:
-        did = {
+        action = {
             "type": "button",
             "action_id": button["action_id"],
             "text": button["text"],
             "value": button["value"],
         }
-        return self._acted(message, did, at)
+        return self._acted(message, action, at)
 
     def picked(self, message: Message, label: str, *, at: str = "") -> Json:
-        """Picks from a select."""
+        """Build the payload for selecting the menu option with this label."""
         select, option = next(
-            (each, option)
-            for each in message.selects
-            for option in each["options"]
+            (menu, option)
+            for menu in message.selects
+            for option in menu["options"]
             if option["text"]["text"] == label
         )
-        did = {
+        action = {
             "type": "static_select",
             "action_id": select["action_id"],
             "placeholder": select["placeholder"],
             "selected_option": option,
         }
-        return self._acted(message, did, at)
+        return self._acted(message, action, at)
 
     def _acted(self, message: Message, did: Json, at: str) -> Json:
-        acts = [{"block_id": "b", "action_ts": at or self.slack.new("1796115600."), **did}]
+        actions = [{"block_id": "b", "action_ts": at or self.slack.new("1796115600."), **did}]
         view = (
             {"id": HOME, "type": "home"} if message.channel == HOME else self.slack.views.get(message.channel)
         )
@@ -191,14 +203,14 @@ class Member:
             return {
                 **self._base(),
                 "type": "block_actions",
-                "actions": acts,
+                "actions": actions,
                 "container": {"type": "view", "view_id": view["id"]},
                 "view": {key: view[key] for key in VIEW if key in view} | {"team_id": TEAM},
             }
         return {
             **self._base(message.channel),
             "type": "block_actions",
-            "actions": acts,
+            "actions": actions,
             "container": {
                 "type": "message",
                 "message_ts": message.ts,
@@ -236,20 +248,20 @@ class Member:
         }
 
     async def fills(self, view: Json, given: Mapping[str, str]) -> Json:
-        """Sends a modal; returns what Slack was told: `{}` closes it."""
+        """Submit a modal and return the acknowledgement. An empty one closes the modal."""
         return await self.deliver("interactive", self.filled(view, given))
 
     async def submits(self, view: Json, given: Mapping[str, str]) -> Message:
-        """Sends a modal that is accepted; returns the answer."""
+        """Submit a valid modal and return the reply."""
         return await self.asks("interactive", self.filled(view, given))
 
     async def uses(self, callback: str, message: Message | None = None) -> Json:
-        """A shortcut, from the menu or on a message; returns the modal that it opens."""
+        """Use a global or message shortcut and return the modal that it opens."""
         return await self.asks_for_modal("interactive", self.shortcut(callback, message))
 
     def shortcut(self, callback: str, message: Message | None = None) -> Json:
-        where = message.channel if message is not None else ""
-        payload = {**self._base(where), "type": "shortcut", "callback_id": callback, "action_ts": "1.1"}
+        channel = message.channel if message is not None else ""
+        payload = {**self._base(channel), "type": "shortcut", "callback_id": callback, "action_ts": "1.1"}
         if message is not None:
             payload |= {
                 "type": "message_action",
@@ -280,9 +292,9 @@ class Member:
         }
 
     async def mentions(self, text: str, channel: str = CHANNEL, thread: str = "") -> Message:
-        more = {"thread_ts": thread} if thread else {}
+        extra = {"thread_ts": thread} if thread else {}
         event = self.event(
-            type="app_mention", text=f"<@U0CONVENOR> {text}", channel=channel, ts="1796115600.9", **more
+            type="app_mention", text=f"<@U0CONVENOR> {text}", channel=channel, ts="1796115600.9", **extra
         )
         return await self.asks("events_api", event)
 
@@ -290,41 +302,39 @@ class Member:
         await self.deliver(
             "events_api", self.event(type="app_home_opened", tab="home", channel=f"D{self.id}")
         )
-        home: Json = await self.slack.until(lambda: self.slack.homes.get(self.id), "the page of the bot")
+        home: Json = await self.slack.until(lambda: self.slack.homes.get(self.id), "the Home tab")
         return home
 
     async def page(self) -> Message:
-        """The bot's page, to press something there."""
+        """Open the Home tab and return it as a message whose buttons can be clicked."""
         home = await self.looks_at_home()
         self.slack.homes.clear()
         return Message(HOME, "", "", home["blocks"], whom=self.id)
 
 
 def button(buttons: list[Json], label: str) -> Json:
-    for each in buttons:
-        if each["text"]["text"] == label:
-            return each
-    raise AssertionError(f"no button {label!r} among {[each['text']['text'] for each in buttons]}")
+    for button in buttons:
+        if button["text"]["text"] == label:
+            return button
+    raise AssertionError(f"no button {label!r} among {[button['text']['text'] for button in buttons]}")
 
 
 def picked_date(days: int) -> str:
-    """What a picker of dates gives for some days after the start of a test."""
+    """Return a datetime picker's value for a number of days after the test's start time."""
     return str(int((START + timedelta(days=days)).timestamp()))
 
 
 def _state(element: Json, given: str | None) -> Json:
-    """What Slack says of an element: what was given (several parted by `|`), else what stood in it."""
+    """Build an element's submitted state from text (values separated by `|`), or from its initial value."""
     options = {option["value"]: option for option in element.get("options", ())}
-    several = [value.strip() for value in given.split("|")] if given else []
-    several = (
-        [given] if given and given in options else several
-    )  # The mention of a user group has a bar in it.
+    values = [value.strip() for value in given.split("|")] if given else []
+    values = [given] if given and given in options else values  # A user group mention contains a bar itself.
     chosen: object = given or None
     match element["type"]:
         case "static_select" | "radio_buttons":
             name, chosen = "option", options[given] if given else None
         case "multi_static_select" | "checkboxes":
-            name, chosen = "options", [options[value] for value in several]
+            name, chosen = "options", [options[value] for value in values]
         case "datetimepicker":
             name, chosen = "date_time", int(given) if given else None
         case "datepicker":
@@ -334,7 +344,7 @@ def _state(element: Json, given: str | None) -> Json:
         case "users_select":
             name = "user"
         case "multi_users_select":
-            name, chosen = "users", several
+            name, chosen = "users", values
         case _:
             return {
                 "type": element["type"],
@@ -345,11 +355,11 @@ def _state(element: Json, given: str | None) -> Json:
 
 
 def user_group(slack: Loopback, handle: str, *people: Member, deleted: bool = False) -> None:
-    """Somebody makes a user group, or edits it. We may read it."""
+    """Create or replace a user group, and grant the scope to read it."""
     slack.granted.add("usergroups:read")
-    id_ = f"S0{handle.upper()}"
-    slack.user_groups[id_] = {
-        "id": id_,
+    group_id = f"S0{handle.upper()}"
+    slack.user_groups[group_id] = {
+        "id": group_id,
         "team_id": TEAM,
         "is_usergroup": True,
         "name": handle.title(),
@@ -365,12 +375,12 @@ def user_group(slack: Loopback, handle: str, *people: Member, deleted: bool = Fa
         "deleted_by": None,
         "prefs": {"channels": [], "groups": []},
         "user_count": str(len(people)),
-        "users": [one.id for one in people],
+        "users": [user.id for user in people],
     }
 
 
 def member(slack: Loopback, deliver: Deliver, name: str, **more: Any) -> Member:
-    """Somebody joins the workspace."""
+    """Add a user to the fake workspace."""
     user = f"U0{name.upper()}"
     slack.people[user] = {
         "id": user,

@@ -1,4 +1,4 @@
-"""Objections without a name: they block, and nothing that anybody in the group reads says whose they are."""
+"""Anonymous objections block a decision without revealing their author to anyone in the group."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ async def test_nobody_learns_who_objects(site: Site) -> None:
         "/group set stakeholders:government public:yes address:tea",
         "/member import " + " | ".join(f"@{name}, government, member, Asia" for name in PEOPLE),
     ):
-        said = await ana.says(line)
-        assert said.ok, said.text
+        reply = await ana.says(line)
+        assert reply.ok, reply.text
     assert (await ana.presses("Save")).ok, "the list changes her region"
     await world.passes(hours=49)
     assert (await ana.says('/poll "Publish the draft?" closes:"in 5 days"')).ok
@@ -33,8 +33,8 @@ async def test_nobody_learns_who_objects(site: Site) -> None:
     posted = await ben.fills(form, text=WHY, shown="region")
     assert "Objection posted, without your name" in posted.text
     assert "You object already, without your name." in (await ben.says('/vote P-1 object "Me again"')).text
-    read = [*posted.posts, (await ana.says("/poll P-1")).text, (await ana.says("/inbox")).text]
-    assert all("A member from Asia" in each for each in read[1:])
+    texts = [*posted.posts, (await ana.says("/poll P-1")).text, (await ana.says("/inbox")).text]
+    assert all("A member from Asia" in text for text in texts[1:])
 
     assert (await ben.says('/object P-1 "It leaves out all islands"')).ok, "another text, and still no name"
     assert "One open objection blocks it" in (await ana.says("/poll P-1")).text
@@ -43,11 +43,11 @@ async def test_nobody_learns_who_objects(site: Site) -> None:
     assert "ana answered your objection: They are in now." in (await ben.says("/inbox")).text
     assert (await ben.says("/object O-1 accept")).ok
     reminder = await ana.says("/poll P-1 remind")
-    read += reminder.posts
-    assert any("Closes" in each for each in reminder.posts)
+    texts += reminder.posts
+    assert any("Closes" in text for text in reminder.posts)
     for page in ("P-1", "O-1", "record", "record.json"):
-        read.append((await site.visitor().reads(f"/tea/{page}")).text)
-    assert not [each for each in read if re.search(r"\bben\b", each)], "nobody reads whose it is"
+        texts.append((await site.visitor().reads(f"/tea/{page}")).text)
+    assert not [text for text in texts if re.search(r"\bben\b", text)], "nobody reads whose it is"
 
 
 async def test_who_objects_without_a_name_stays_invited(site: Site) -> None:
@@ -59,27 +59,27 @@ async def test_who_objects_without_a_name_stays_invited(site: Site) -> None:
         '/poll "Publish?" closes:"in 7 days"',
     ):
         assert (await ana.says(line)).ok
-    _, came = await invites(site, ana)
+    _, emails = await invites(site, ana)
 
-    async def seen() -> tuple[str, ...]:
-        record = (await ana.says("/record show")).text
+    async def snapshot() -> tuple[str, ...]:
+        audit_log = (await ana.says("/record show")).text
         card = (await ana.says("/poll P-1")).text
         return (await ana.says("/member list")).text, *re.findall(
-            r".*Kaja.*|\d+ more are invited", record + card
+            r".*Kaja.*|\d+ more are invited", audit_log + card
         )
 
-    before = await seen()
+    before = await snapshot()
     assert "Kaja Petersen (invited)" in before[0]
-    form = await browser.presses("Object", await browser.reads(link_in(came[KAJA])))
+    form = await browser.presses("Object", await browser.reads(link_in(emails[KAJA])))
     posted = await browser.presses("Post objection", form, **{"f-text": WHY, "f-shown": "member"})
     assert "without your name" in posted.said
-    assert await seen() == before
+    assert await snapshot() == before
 
     assert (await ana.says('/object O-1 answer "They are in now." changes')).ok
-    answer = (await letters(site, days=1))[KAJA]
-    assert "They are in now." in text_of(answer), "she hears of it all the same"
-    resolved = await browser.presses("Yes, resolved", await browser.reads(link_in(answer)))
-    assert await seen() == before
+    notice = (await letters(site, days=1))[KAJA]
+    assert "They are in now." in text_of(notice), "she hears of it all the same"
+    resolved = await browser.presses("Yes, resolved", await browser.reads(link_in(notice)))
+    assert await snapshot() == before
     await browser.presses("Agree", resolved)
     assert "Kaja Petersen (invited)" not in (await ana.says("/member list")).text
 

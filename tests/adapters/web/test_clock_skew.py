@@ -1,4 +1,4 @@
-"""Platforms say what time it is, and a clock that was wrong is right again."""
+"""Clock correction from the Date header of HTTP responses."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ async def test_the_clock_hears_the_date_of_an_answer() -> None:
     clock = SystemClock(lambda: 0.0, lambda: 1000.0)
     dates = [format_datetime(NOON, usegmt=True), "yesterday"]
 
-    async def answer(request: web.Request) -> web.Response:
+    async def handle(request: web.Request) -> web.Response:
         return web.Response(headers={"Date": dates.pop(0)})
 
     app = web.Application()
-    app.router.add_get("/", answer)
+    app.router.add_get("/", handle)
     runner = web.AppRunner(app)
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", 0).start()

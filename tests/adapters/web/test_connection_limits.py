@@ -1,4 +1,4 @@
-"""A flood of connections shuts nobody out."""
+"""Connection limits and timeouts keep the server available during a flood."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from tests.support.harness import PATIENCE
 from tests.support.program import free_port
 
 MOST = 100
-"""Connections."""
 
 
 @pytest.fixture
@@ -28,15 +27,15 @@ async def server() -> AsyncIterator[Server]:
 async def healthy(server: Server) -> bool:
     reader, writer = await asyncio.open_connection(server.host, server.port)
     writer.write(b"GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
-    said = await reader.read()
+    response = await reader.read()
     writer.close()
-    return said.startswith(b"HTTP/1.1 200")
+    return response.startswith(b"HTTP/1.1 200")
 
 
 async def test_silent_connections_end_by_themselves(server: Server) -> None:
     silent = [await asyncio.open_connection(server.host, server.port) for _ in range(MOST + 20)]
     ended = await asyncio.gather(*(reader.read() for reader, _ in silent), return_exceptions=True)
-    assert all(not said or isinstance(said, ConnectionError) for said in ended)
+    assert all(not response or isinstance(response, ConnectionError) for response in ended)
     for _, writer in silent:
         writer.close()
 
@@ -53,25 +52,25 @@ async def test_who_asks_is_answered_beside_a_flood_of_silent_connections() -> No
 
 
 @pytest.mark.parametrize(
-    "begins",
+    "prefix",
     ["GET /healthz HTTP/1.1\r\nX-Slow: ", "POST /healthz HTTP/1.1\r\nHost: x\r\nContent-Length: 999\r\n\r\n"],
 )
-async def test_a_request_that_drips_in_is_cut_off(begins: str, server: Server) -> None:
-    """Byte by byte, in its headers or in its body."""
+async def test_a_request_that_drips_in_is_cut_off(prefix: str, server: Server) -> None:
+    """The client sends its headers or its body one byte at a time."""
     reader, writer = await asyncio.open_connection(server.host, server.port)
-    writer.write(begins.encode())
-    said = None
+    writer.write(prefix.encode())
+    response = None
     for _ in range(100):
         writer.write(b"x")
         try:
-            said = await asyncio.wait_for(reader.read(), 0.02)
+            response = await asyncio.wait_for(reader.read(), 0.02)
             break
         except TimeoutError:
             continue
         except ConnectionError:
-            said = b""
+            response = b""
             break
-    assert said == b"", "it was not cut off"
+    assert response == b"", "it was not cut off"
     assert await healthy(server)
     writer.close()
 
@@ -86,7 +85,7 @@ async def test_headers_without_end_are_cut_off(server: Server) -> None:
 
 
 class Connection(asyncio.Transport):
-    """From an address."""
+    """A transport with a given peer address, which records whether it was aborted."""
 
     def __init__(self, address: str) -> None:
         super().__init__({"peername": (address, 1)})
@@ -96,42 +95,44 @@ class Connection(asyncio.Transport):
         self.ended = True
 
     def resume_reading(self) -> None:
-        """Nobody sends anything on it."""
+        """Do nothing, since this transport receives no data."""
 
 
 async def test_who_has_the_most_connections_makes_room() -> None:
-    """Nobody is refused: a whole workshop may share an address."""
-    guard = ConnectionLimiter(asyncio.Protocol, 600, MOST)
+    """New connections are never rejected, because a whole workshop may share one address."""
+    limiter = ConnectionLimiter(asyncio.Protocol, 600, MOST)
 
-    def come(address: str, times: int = 1) -> list[Connection]:
-        come = [Connection(address) for _ in range(times)]
-        for each in come:
-            guard().connection_made(each)
-        return come
+    def connect(address: str, times: int = 1) -> list[Connection]:
+        connections = [Connection(address) for _ in range(times)]
+        for connection in connections:
+            limiter().connection_made(connection)
+        return connections
 
-    first, crowd = come("198.51.100.8"), come("198.51.100.7", MOST - 1)
-    assert not any(each.ended for each in (*first, *crowd))
-    late = come("198.51.100.9", 5)
-    assert not any(each.ended for each in (*first, *late))
-    assert [each.ended for each in crowd] == [True] * 5 + [False] * (MOST - 6), "the oldest of them"
-    for each in guard.open:
-        each.arrived()
+    first, crowd = connect("198.51.100.8"), connect("198.51.100.7", MOST - 1)
+    assert not any(connection.ended for connection in (*first, *crowd))
+    late = connect("198.51.100.9", 5)
+    assert not any(connection.ended for connection in (*first, *late))
+    assert [connection.ended for connection in crowd] == [True] * 5 + [False] * (MOST - 6), (
+        "the oldest of them"
+    )
+    for connection in limiter.open:
+        connection.arrived()
 
 
 class Busy(asyncio.Protocol):
-    """As aiohttp's own one while it answers."""
+    """A protocol that looks like aiohttp's while it is handling a request."""
 
     _current_request = "GET /"
 
 
 async def test_who_keeps_us_busy_on_all_connections_makes_room() -> None:
-    """As when they all wait for a mail server that does not answer."""
-    guard = ConnectionLimiter(Busy, 600, MOST)
+    """This happens when all requests are waiting for an unresponsive mail server."""
+    limiter = ConnectionLimiter(Busy, 600, MOST)
     crowd, late = [Connection("198.51.100.7") for _ in range(MOST)], Connection("198.51.100.9")
-    for each in (*crowd, late):
-        guarded = guard()
-        guarded.connection_made(each)
+    for connection in (*crowd, late):
+        guarded = limiter()
+        guarded.connection_made(connection)
         guarded.begins()
     assert (crowd[0].ended, crowd[1].ended, late.ended) == (True, False, False)
-    for still_open in guard.open:
+    for still_open in limiter.open:
         still_open.arrived()

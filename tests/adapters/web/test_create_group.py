@@ -1,4 +1,4 @@
-"""Groups that are started in the browser."""
+"""Creating a group in the browser."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ FORM = {
 
 @dataclass
 class Program:
-    """`convenor run` in a process of its own."""
+    """`convenor run` in a subprocess."""
 
     folder: Path
     mail_port: int
@@ -49,11 +49,11 @@ class Program:
         return f"http://127.0.0.1:{self.port}"
 
     async def settles(self) -> None:
-        """It does so by itself."""
+        """Do nothing, since the subprocess runs its own jobs."""
 
     @asynccontextmanager
     async def runs(self, until: str) -> AsyncIterator[str]:
-        """Gives the line that begins so."""
+        """Start the server, and yield the first output line that begins with the prefix."""
         with piped(
             "run",
             folder=self.folder,
@@ -73,40 +73,41 @@ class Program:
 
 
 @pytest.fixture
-async def letters() -> AsyncIterator[tuple[Letters, int]]:
-    """A mail server, and its port."""
-    letters, port = Letters(), free_port()
-    server = await mail_server(letters, port)
-    yield letters, port
+async def smtp() -> AsyncIterator[tuple[Letters, int]]:
+    """A loopback SMTP server's mailbox and port."""
+    mailbox, port = Letters(), free_port()
+    server = await mail_server(mailbox, port)
+    yield mailbox, port
     server.close()
 
 
 async def test_from_make_run_to_the_vote_of_a_second_person(
-    letters: tuple[Letters, int], tmp_path: Path
+    smtp: tuple[Letters, int], tmp_path: Path
 ) -> None:
-    """Nobody types a command or a token."""
-    mail, port = letters
+    mailbox, port = smtp
     program = Program(tmp_path, port)
     async with (
-        ClientSession(cookie_jar=CookieJar(unsafe=True)) as mine,
-        ClientSession(cookie_jar=CookieJar(unsafe=True)) as hers,
+        ClientSession(cookie_jar=CookieJar(unsafe=True)) as ana_session,
+        ClientSession(cookie_jar=CookieJar(unsafe=True)) as kaja_session,
     ):
-        ana, kaja = Visitor(program, mine), Visitor(program, hers)
+        ana, kaja = Visitor(program, ana_session), Visitor(program, kaja_session)
         async with program.runs("Start the first group: ") as greeting:
             link = greeting.split()[-1]
-            seen = await ana.presses("Continue", await ana.reads(link), **FORM)
-            assert "Invite 3 people to Harmattan Committee?" in seen.said
-            await ana.presses("Send me the link", seen)
-            begun = await ana.presses("Start and invite", await ana.reads(link_in(await mail.next())))
-            assert "Harmattan Committee is ready." in begun.said
-            asked = await ana.presses("Choose my stakeholder group", begun)
+            preview = await ana.presses("Continue", await ana.reads(link), **FORM)
+            assert "Invite 3 people to Harmattan Committee?" in preview.said
+            await ana.presses("Send me the link", preview)
+            created = await ana.presses("Start and invite", await ana.reads(link_in(await mailbox.next())))
+            assert "Harmattan Committee is ready." in created.said
+            stakeholder_form = await ana.presses("Choose my stakeholder group", created)
             assert (
                 "You represent: government."
-                in (await ana.presses("Save", asked, **{"f-stakeholder": "government"})).said
+                in (await ana.presses("Save", stakeholder_form, **{"f-stakeholder": "government"})).said
             )
-            came = {str(letter["To"]): letter for letter in [await mail.next() for _ in range(3)]}
-            assert "Your role: facilitator. You represent: government." in text_of(came["zawadi@gov.example"])
-            voted = await kaja.presses("Yes", await kaja.reads(link_in(came[KAJA])))
+            emails = {str(email["To"]): email for email in [await mailbox.next() for _ in range(3)]}
+            assert "Your role: facilitator. You represent: government." in text_of(
+                emails["zawadi@gov.example"]
+            )
+            voted = await kaja.presses("Yes", await kaja.reads(link_in(emails[KAJA])))
             assert "You voted yes." in voted.said
             assert "Voted so far 1 of 4" in (await ana.reads("/harmattan-committee/P-1")).said
 
@@ -128,27 +129,29 @@ async def test_members_start_groups_and_strangers_read_why_not(site: Site) -> No
     assert (await ana.says(f"/member import Kaja Petersen <{KAJA}>")).ok
     assert (await ana.presses("Send invitations")).ok
     await site.world.passes(minutes=1)
-    (letter,) = site.letters.take()
+    (email,) = site.letters.take()
     kaja = site.visitor()
-    await kaja.presses("That is wrong", await kaja.reads(link_in(letter)))
-    known = PlatformInfo(may_start=True)
-    window = Request(
-        "", AccountRef("web", "", "x"), ChannelRef("web", "", "@x"), RequestSource.FORM, START, known=known
+    await kaja.presses("That is wrong", await kaja.reads(link_in(email)))
+    info = PlatformInfo(may_start=True)
+    request = Request(
+        "", AccountRef("web", "", "x"), ChannelRef("web", "", "@x"), RequestSource.FORM, START, known=info
     )
-    shown = await site.world.app.engine.form(window, keep=False)
-    assert isinstance(shown, Form)
-    as_in_book("start-window", shown)
+    reference_form = await site.world.app.engine.form(request, keep=False)
+    assert isinstance(reference_form, Form)
+    as_in_book("start-window", reference_form)
     form = await kaja.reads("/start")
     assert "Your e-mail address" not in form.said, "she is known"
-    seen = await kaja.presses("Continue", form, **{**FORM, "f-name": "Harmattan", "f-zone": "Nowhere at all"})
-    assert seen.status == 409
-    assert "zawadi@gov.example" in seen.text, "nothing has to be typed again"
-    seen = await kaja.presses("Continue", form, **{"f-name": "Sahara", "f-rules": "majority"})
-    assert "City For example Nairobi." in seen.said
-    wrong = await kaja.presses("Start group", seen, **{"f-zone": "Nowhere at all"})
-    assert all(each in wrong.text for each in ("I do not know the time zone", 'value="Nowhere at all"'))
-    said = await starts(site, kaja, **{"f-name": "Sahel", "f-rules": "balanced", "f-zone": "Accra"})
-    assert "Sahel is ready." in said
+    preview = await kaja.presses(
+        "Continue", form, **{**FORM, "f-name": "Harmattan", "f-zone": "Nowhere at all"}
+    )
+    assert preview.status == 409
+    assert "zawadi@gov.example" in preview.text, "nothing has to be typed again"
+    preview = await kaja.presses("Continue", form, **{"f-name": "Sahara", "f-rules": "majority"})
+    assert "City For example Nairobi." in preview.said
+    wrong = await kaja.presses("Start group", preview, **{"f-zone": "Nowhere at all"})
+    assert all(text in wrong.text for text in ("I do not know the time zone", 'value="Nowhere at all"'))
+    text = await starts(site, kaja, **{"f-name": "Sahel", "f-rules": "balanced", "f-zone": "Accra"})
+    assert "Sahel is ready." in text
     listed = await kaja.reads("/sahel")
     assert listed.status == 200
     assert (await site.visitor().reads("/sahel")).status == 404, "it is private"
@@ -158,13 +161,13 @@ async def test_members_start_groups_and_strangers_read_why_not(site: Site) -> No
 
 
 async def test_everybody_can_use_its_pages(story_url: str, browser: Browser) -> None:
-    """Axe finds no fault, and nothing is wider than a small phone."""
+    """Axe reports no violations, and nothing overflows a small phone screen."""
     async with (
         opened(story_url, CONVENOR_START="everybody") as site,
         browser.page(width=320, dark=True) as page,
     ):
 
-        async def presses(label: str, *, is_new: bool = True) -> None:
+        async def click(label: str, *, is_new: bool = True) -> None:
             async with page.expect_navigation():
                 await page.get_by_role("button", name=label).first.click()
             if is_new:
@@ -172,29 +175,29 @@ async def test_everybody_can_use_its_pages(story_url: str, browser: Browser) -> 
                 assert await overflow(page) <= 0, label
 
         await page.goto(site.url)
-        await presses("Start a group")
+        await click("Start a group")
         for name, value in FORM.items():
             if name not in ("f-rules", "f-zone"):
                 await page.locator(f"[name={name}]").fill(value)
-        await presses("Continue")
+        await click("Continue")
         assert "Invite 3 people" in await page.locator("h1").inner_text()
-        await presses("Change", is_new=False)
+        await click("Change", is_new=False)
         assert await page.locator("[name=f-people]").input_value() == LIST
-        await presses("Continue", is_new=False)
+        await click("Continue", is_new=False)
         await page.get_by_label("City").fill("Accra")
-        await presses("Send me the link")
+        await click("Send me the link")
         await site.settles()
-        (letter,) = site.letters.take()
-        assert letter["Subject"] == "Start your group: 3 invitations wait"
-        assert "Did not ask" not in text_of(letter)
-        await page.goto(link_in(letter))
-        await presses("Start and invite")
+        (email,) = site.letters.take()
+        assert email["Subject"] == "Start your group: 3 invitations wait"
+        assert "Did not ask" not in text_of(email)
+        await page.goto(link_in(email))
+        await click("Start and invite")
         await page.goto(f"{site.url}/harmattan-committee")
         assert not await faults(page)
         await page.goto(f"{site.url}/inbox")
         await page.get_by_role("link", name="New poll").click()
-        await page.goto(page.url)  # It can be kept, or sent to a colleague.
+        await page.goto(page.url)  # The form's URL can be bookmarked or shared.
         assert await page.locator("[name=f-closes]").input_value() == "2026-12-08T18:00"
         await page.locator("[name=f-question]").fill("Who takes notes?")
-        await presses("Ask 4 people")
+        await click("Ask 4 people")
         assert "Posted: Who takes notes?" in await page.locator("main").inner_text()

@@ -1,4 +1,4 @@
-"""E-mails and forms are answered long after they were written. They never vote or sign for a text that came later."""
+"""A late email reply or confirmation never applies to a text that was edited in the meantime."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ async def test_oui_to_a_translation_that_was_turned_round_is_no_vote(story_url: 
         assert (await ana.says("/group set language:fr")).ok
         assert (await ana.says('/poll open "Publish the data?"')).ok
         assert (await ana.says('/poll P-1 translate french "Garder les données secrètes ?"')).ok
-        _, came = await invites(office.site, ana)
-        assert "Garder les données" in text_of(came[KAJA])
+        _, emails = await invites(office.site, ana)
+        assert "Garder les données" in text_of(emails[KAJA])
         assert (await ana.says('/poll P-1 translate french "Publier les données ?"')).ok
-        await office.replies(came[KAJA], "oui")
+        await office.replies(emails[KAJA], "oui")
         assert (await office.answer())["Subject"] == "La question a changé"
 
 
@@ -29,7 +29,7 @@ async def test_a_stranger_who_confirms_after_an_edit_has_not_signed(site: Site) 
     form = await visitor.reads("/harmattan/ask/poll.sign?poll=P-1")
     filled = {"f-whom": "myself", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@example.org"}
     await visitor.presses("Sign", form, **filled)
-    (letter,) = site.letters.take()
+    (email,) = site.letters.take()
     assert (await ana.says('/poll P-1 edit "Close it"')).ok
-    assert "The letter has just changed." in (await visitor.reads(link_in(letter))).said
+    assert "The letter has just changed." in (await visitor.reads(link_in(email))).said
     assert "Nobody has signed yet." in (await ana.says("/poll P-1")).text

@@ -1,4 +1,4 @@
-"""An election in a group without a chat: by e-mail and on pages."""
+"""Elections by email and on the web, in a group without a chat platform."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     await letters(site, days=8)
 
     await ana.says('/member elect "Who leads in 2028?" until:2028-12-31 closes:"in 4 days"')
-    called = await letters(site, days=1)
+    nomination_emails = await letters(site, days=1)
     for address in (KAJA, HLA):
-        assert "Who leads in 2028?" in text_of(called[address])
+        assert "Who leads in 2028?" in text_of(nomination_emails[address])
         visitor = site.visitor()
-        page = await visitor.reads(link_in(called[address]))
+        page = await visitor.reads(link_in(nomination_emails[address]))
         form = await visitor.presses("Stand", page)
         home = await visitor.reads("/harmattan")
         assert home.said.count("Who leads in 2028?") == 1, "what waits is not listed again"
@@ -41,17 +41,17 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     assert "Stand by Sun 13 Dec" in (await site.visitor().reads("/harmattan/polls")).said
 
     await site.world.passes(days=3)
-    asked = await letters(site, days=1)
+    ballot_emails = await letters(site, days=1)
     for address in (KAJA, HLA):
         visitor = site.visitor()
-        page = await visitor.reads(link_in(asked[address]))
+        page = await visitor.reads(link_in(ballot_emails[address]))
         form = await visitor.presses("Rank answers", page)
         assert "is counted" in (await visitor.presses("Vote", form, **{"f-choice 1": "#2"})).said
     await ana.says("/vote P-3 Hla")
-    told = await letters(site, days=4)
-    assert "coordinator until Sun 31 Dec 2028" in text_of(told[HLA])
-    assert told[KAJA]["Subject"] == "Elected: Hla"
-    assert "Elected: Hla" in text_of(told[KAJA])
+    result_emails = await letters(site, days=4)
+    assert "coordinator until Sun 31 Dec 2028" in text_of(result_emails[HLA])
+    assert result_emails[KAJA]["Subject"] == "Elected: Hla"
+    assert "Elected: Hla" in text_of(result_emails[KAJA])
     assert "Elected: Hla" in (await site.visitor().reads("/harmattan/P-3")).said
     assert "Hla, until Sun 31 Dec 2028" in (await site.visitor().reads("/harmattan")).said
 
@@ -60,7 +60,7 @@ async def test_no_link_is_made_in_the_name_of_a_coordinator_or_an_elected_member
     ana, ben = await begun(site), site.world.person("ben")
     await accept(ana, "/member add @ben")
     assert (await ana.says('/member import "Kaja, , coordinator | Hla" send:yes')).ok
-    for name in ("Kaja", "Hla"):  # Only for members without an address does the coordinator see the link.
+    for name in ("Kaja", "Hla"):  # The coordinator sees the link only for members without an address.
         assert (await ana.says(f"/member link who:{name}")).ok
     await formed(site.world)
     assert "Only the members" in (await ana.says("/member link who:Kaja")).text

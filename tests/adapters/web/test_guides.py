@@ -1,4 +1,4 @@
-"""Convenor serves its guides as pages."""
+"""The guides that Convenor serves under /help."""
 
 from __future__ import annotations
 
@@ -14,23 +14,27 @@ from tests.support.site import Site
 
 async def test_from_the_first_page_each_link_leads_to_a_guide(site: Site) -> None:
     visitor = site.visitor()
-    waiting, pages = [(await visitor.presses("Guides", await visitor.reads("/"))).address], dict[str, str]()
-    places = set[tuple[str, str]]()
-    while waiting:
-        if (address := waiting.pop()) in pages:
+    queue, pages = [(await visitor.presses("Guides", await visitor.reads("/"))).address], dict[str, str]()
+    anchors = set[tuple[str, str]]()
+    while queue:
+        if (address := queue.pop()) in pages:
             continue
-        async with visitor.http.get(address, allow_redirects=False) as answer:
-            assert answer.status == 200, address
-            pages[address] = await answer.text() if answer.content_type == "text/html" else ""
+        async with visitor.http.get(address, allow_redirects=False) as response:
+            assert response.status == 200, address
+            pages[address] = await response.text() if response.content_type == "text/html" else ""
         for link in re.findall(r'(?:href|src|srcset)="([^"]+)"', pages[address].partition("<footer")[0]):
-            to, place = urldefrag(urljoin(address, link))
-            if to.startswith(f"{site.url}/help/"):
-                waiting.append(to)
-                places.add((to, place))
-    assert {f"{site.url}/help/guides/{each.stem}" for each in (FOLDER / "guides").glob("*.md")} <= set(pages)
-    assert [(to, place) for to, place in places if place and f'id="{place}"' not in pages[to]] == []
-    for odd in ("/help", "/help/nothing", "/help/commands.py", "/help/..%2fpyproject.toml"):
-        assert (await visitor.reads(odd)).address == f"{site.url}/help/"
+            target, fragment = urldefrag(urljoin(address, link))
+            if target.startswith(f"{site.url}/help/"):
+                queue.append(target)
+                anchors.add((target, fragment))
+    assert {f"{site.url}/help/guides/{path.stem}" for path in (FOLDER / "guides").glob("*.md")} <= set(pages)
+    assert [
+        (target, fragment)
+        for target, fragment in anchors
+        if fragment and f'id="{fragment}"' not in pages[target]
+    ] == []
+    for invalid in ("/help", "/help/nothing", "/help/commands.py", "/help/..%2fpyproject.toml"):
+        assert (await visitor.reads(invalid)).address == f"{site.url}/help/"
 
 
 async def test_everybody_can_read_them_on_a_phone(site: Site, browser: Browser) -> None:
@@ -42,17 +46,18 @@ async def test_everybody_can_read_them_on_a_phone(site: Site, browser: Browser) 
 
 
 async def test_each_way_in_the_guide_of_tasks_is_there(site: Site) -> None:
-    """Presses what stands in bold, one after the other."""
+    """Click the bold labels of each instruction in order."""
     await (six := Six(site)).begins()
     ana, text = site.visitor(), (FOLDER / "guides" / "tasks.md").read_text("utf-8")
     await ana.presses("Settings", await ana.reads(site.platform.links.link(LinkClaims("ana"))))
-    ways = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
-    assert len(ways) >= 8
-    for way in ways:
-        await site.world.passes(hours=49 if "Call for comments" in way else 0)  # The page is public by then.
-        reader = six.browsers["Ben"] if "Leave group" in way else ana
-        page = await reader.reads("/coastal-data-wg")
-        named = way.replace("the name of the person", "**Ben**").replace("your own name", "**Ana**")
+    instructions = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
+    assert len(instructions) >= 8
+    for instruction in instructions:
+        # The group becomes public after 48 hours.
+        await site.world.passes(hours=49 if "Call for comments" in instruction else 0)
+        visitor = six.browsers["Ben"] if "Leave group" in instruction else ana
+        page = await visitor.reads("/coastal-data-wg")
+        named = instruction.replace("the name of the person", "**Ben**").replace("your own name", "**Ana**")
         for label in re.findall(r"\*\*(.+?)\*\*", named):
-            page = await reader.presses(label, page)
-            assert page.status == 200, (way, page.said)
+            page = await visitor.presses(label, page)
+            assert page.status == 200, (instruction, page.said)

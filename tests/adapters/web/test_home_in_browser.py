@@ -1,4 +1,4 @@
-"""What people come to do, on a phone, and how many presses it takes. Typing is no press."""
+"""The number of clicks that common tasks take on a phone. Typing is not counted."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ PHONE = 375
 
 @dataclass(slots=True)
 class Phone:
-    """`sound`: the titles of the pages on which axe found nothing."""
+    """A phone-sized page that counts clicks. `checked_titles` holds the pages that have passed axe."""
 
     page: Page
     sound: set[str]
@@ -30,13 +30,12 @@ class Phone:
         await self._looks()
 
     async def follows(self, link: str) -> None:
-        """In an e-mail."""
         self.presses += 1
         await self.page.goto(link)
         await self._looks()
 
     async def press(self, label: str) -> str:
-        """A link or a button. Returns what the next page says."""
+        """Click a link or button, and return the main text of the next page."""
         self.presses += 1
         target = self.page.locator("a, button").get_by_text(label, exact=True)
         assert await target.count(), f"no {label!r} in: {await self.page.inner_text('body')}"
@@ -47,9 +46,9 @@ class Phone:
 
     async def types(self, typed: dict[str, str]) -> None:
         for label, text in typed.items():
-            asked = self.page.get_by_label(label, exact=True)
-            assert await asked.is_visible(), f"{label!r} is not in sight"
-            await asked.fill(text)
+            field = self.page.get_by_label(label, exact=True)
+            assert await field.is_visible(), f"{label!r} is not in sight"
+            await field.fill(text)
 
     async def _looks(self) -> None:
         assert await overflow(self.page) <= 0, self.page.url
@@ -60,23 +59,23 @@ class Phone:
 
 @pytest.mark.slow
 async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser) -> None:
-    home, sound = site.url + AT, set[str]()
+    home, checked_titles = site.url + AT, set[str]()
 
     @asynccontextmanager
-    async def phone_of(who: Visitor | None = None, *, dark: bool = False) -> AsyncIterator[Phone]:
+    async def open_phone(visitor: Visitor | None = None, *, dark: bool = False) -> AsyncIterator[Phone]:
         async with browser.page(width=PHONE, dark=dark) as page:
-            for cookie in who.http.cookie_jar if who else ():
+            for cookie in visitor.http.cookie_jar if visitor else ():
                 await page.context.add_cookies([{"name": cookie.key, "value": cookie.value, "url": site.url}])
-            yield Phone(page, sound)
+            yield Phone(page, checked_titles)
 
     coastal = await started(site)
-    async with phone_of() as noor:
+    async with open_phone() as noor:
         await noor.begins(coastal.invitations["noor"])
         assert "You voted agree" in await noor.press("Agree")
         assert noor.presses == 1, "a member votes from the invitation"
 
     await at_work(coastal)
-    async with phone_of(coastal.members["luz"], dark=True) as luz:
+    async with open_phone(coastal.members["luz"], dark=True) as luz:
         await luz.begins(home)
         text = await luz.press("Read and vote")
         assert luz.page.url == f"{home}/P-5"
@@ -84,8 +83,8 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
         assert "You agree to all 3 parts" in await luz.press("Agree to all")
         assert luz.presses == 2, "a member reads a report in parts, and agrees"
 
-    async with phone_of(coastal.hana) as hana:
-        for what, typed, button, done in (
+    async with open_phone(coastal.hana) as hana:
+        for kind, values, button, expected in (
             ("Meeting", {"When?": "tuesday 15:00"}, "Invite 6 people", "Planned"),
             ("Call for comments", {"Question": "Which harbours?"}, "Ask everybody", "Everybody can comment"),
             (
@@ -97,13 +96,13 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
         ):
             await hana.begins(home)
             await hana.press("New")
-            await hana.press(what)
-            await hana.types(typed)
-            assert done in await hana.press(button)
-            assert hana.presses == 3, f"a coordinator begins: {what}"
+            await hana.press(kind)
+            await hana.types(values)
+            assert expected in await hana.press(button)
+            assert hana.presses == 3, f"a coordinator begins: {kind}"
         assert "They cost 900." in await hana.press("Buy buoys?")
 
-    async with phone_of() as zoe:
+    async with open_phone() as zoe:
         await zoe.begins(home)
         await zoe.press("Read and comment")
         await zoe.types(
@@ -116,17 +115,22 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
         assert "Comment posted: “Keep Tema.”" in await zoe.page.inner_text("main")
         assert zoe.presses == 3, "an outsider comments, with the link in the e-mail"
 
-    async with phone_of() as journalist:
+    async with open_phone() as journalist:
         await journalist.begins(home)
         await journalist.press("Publish the sensor data each month?")
         assert journalist.presses == 1, "a journalist cites a decision"
         await journalist.page.emulate_media(media="print")
-        paper = " ".join((await journalist.page.inner_text("body")).split())
+        printed = " ".join((await journalist.page.inner_text("body")).split())
         cited = (
             "Coastal Data WG (2026). Publish the sensor data each month? Decision D-2 of 19 December 2026."
         )
-        for told in (f"{cited} {home}/D-2", "Passed 19 December 2026. 5 agreed.", "5 of 6", f"{home}/record"):
-            assert told in paper
-        assert "Sign in" not in paper
+        for expected_text in (
+            f"{cited} {home}/D-2",
+            "Passed 19 December 2026. 5 agreed.",
+            "5 of 6",
+            f"{home}/record",
+        ):
+            assert expected_text in printed
+        assert "Sign in" not in printed
         await journalist.page.emulate_media(media="screen")
         await journalist.begins(f"{home}/M-1")

@@ -1,4 +1,4 @@
-"""A larger group, its drafting team and a body that only reads e-mail pass one request around."""
+"""A liaison request that passes between a parent group, its subgroup and an email-only group."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from tests.support.site import Page, Site, link_in, text_of
 
 
 def to_kaja(site: Site, words: str) -> EmailMessage:
-    letters = [each for each in site.letters.take() if KAJA in str(each["To"])]
-    found = [each for each in letters if words in " ".join(text_of(each).split())]
-    assert found, [text_of(each) for each in letters]
-    return found[-1]
+    letters = [email for email in site.letters.take() if KAJA in str(email["To"])]
+    matches = [email for email in letters if words in " ".join(text_of(email).split())]
+    assert matches, [text_of(email) for email in letters]
+    return matches[-1]
 
 
 def story(page: Page) -> str:
-    """What a page tells of the request, without its id there."""
-    told = re.search(
+    """Return a page's account of the request, without the group-specific id."""
+    match = re.search(
         r"Propose rules for closed names (?:✓ )?Answer accepted\..*accepted the answer\.", page.said
     )
-    assert told, page.said
-    return told[0]
+    assert match, page.said
+    return match[0]
 
 
 async def test_all_three_pages_tell_the_same(site: Site) -> None:
@@ -34,10 +34,10 @@ async def test_all_three_pages_tell_the_same(site: Site) -> None:
     await world.passes(minutes=1)
     await kaja.presses("That is wrong", await kaja.reads(link_in(to_kaja(site, "Council"))))
     assert "Advisers is ready." in await starts(site, kaja, **{"f-name": "Advisers", "f-rules": "consent"})
-    asked = await kaja.presses(
+    application = await kaja.presses(
         "Send request", await kaja.reads("/advisers/ask/family.join"), **{"f-larger": "Council"}
     )
-    assert "Advisers asks to become part of Council." in asked.said
+    assert "Advisers asks to become part of Council." in application.said
     await does(ana, "/family agree Advisers")
     await does(ana, "/group set public:yes")
     await does(dan, "/group set public:yes", TEAM)
@@ -48,12 +48,12 @@ async def test_all_three_pages_tell_the_same(site: Site) -> None:
     await does(ana, ASK)
     await does(dan, '/request pass Q-1 Advisers note:"You know the law"', TEAM)
     await world.passes(days=4)
-    letter = to_kaja(site, "Council asks: Propose rules for closed names")
-    assert "Drafting team passed it on. To: Advisers. You know the law" in " ".join(text_of(letter).split())
+    email = to_kaja(site, "Council asks: Propose rules for closed names")
+    assert "Drafting team passed it on. To: Advisers. You know the law" in " ".join(text_of(email).split())
     home = await kaja.reads("/advisers")
     assert home.text.count('href="/advisers/Q-1"') == 1, "what waits has its link, and is not listed again"
     assert home.text.index('href="/advisers/Q-1"') < home.text.index("Ask members")
-    posted = await kaja.presses("Ask members", await kaja.reads(link_in(letter)))
+    posted = await kaja.presses("Ask members", await kaja.reads(link_in(email)))
     assert "The result goes back by itself" in posted.said
     await kaja.presses("Agree", await kaja.reads("/advisers/P-1"))
     await world.passes(days=8)
@@ -66,9 +66,13 @@ async def test_all_three_pages_tell_the_same(site: Site) -> None:
     assert to_kaja(site, "Advisers answered. Only for a year"), "she is a member of the Council, too"
 
     addresses = ("council", "drafting-team", "advisers")
-    (told,) = {story(await anybody.reads(f"/{address}/Q-1")) for address in addresses}
-    for words in ("From: Council. To: Advisers.", "Advisers answered by a call. Passed.", "Only for a year"):
-        assert words in told
+    (history,) = {story(await anybody.reads(f"/{address}/Q-1")) for address in addresses}
+    for expected in (
+        "From: Council. To: Advisers.",
+        "Advisers answered by a call. Passed.",
+        "Only for a year",
+    ):
+        assert expected in history
     page = await anybody.reads("/council/Q-1")
     assert "<title>Q-1 Answer accepted: " in page.text
     assert "Request Q-1 of" in page.said

@@ -1,4 +1,4 @@
-"""Tables of members are read by their values, and shown before anything is saved."""
+"""Member imports: column detection, and a preview before anything is saved."""
 
 from __future__ import annotations
 
@@ -19,20 +19,25 @@ Member = tuple[str, str, str, str]
 
 async def paste(ana: Actor, table: str) -> str:
     """Paste a table into the form, and return the preview."""
-    heard = await ana.fills(await ana.opens("/member import"), list=table)
-    assert heard.ok, heard.text
-    return " ".join(heard.text.split())
+    reply = await ana.fills(await ana.opens("/member import"), list=table)
+    assert reply.ok, reply.text
+    return " ".join(reply.text.split())
 
 
 async def list_members(site: Site) -> list[Member]:
-    """List name, address, organisation and role of everybody but the founder."""
+    """List the name, address, organisation and role of every member except the founder."""
 
-    def look(tx: UnitOfWork) -> list[Member]:
+    def query(tx: UnitOfWork) -> list[Member]:
         web = site.world.app.engine.registry.web
-        others = sorted(memberships.list_current(tx, group_here(tx)), key=lambda seat: seat.number)[1:]
-        return [(seat.name, get_email_address(tx, web, seat), seat.affiliation, seat.role) for seat in others]
+        others = sorted(
+            memberships.list_current(tx, group_here(tx)), key=lambda membership: membership.number
+        )[1:]
+        return [
+            (membership.name, get_email_address(tx, web, membership), membership.affiliation, membership.role)
+            for membership in others
+        ]
 
-    return await site.world.reads(look)
+    return await site.world.reads(query)
 
 
 @pytest.mark.parametrize(
@@ -54,8 +59,8 @@ async def list_members(site: Site) -> list[Member]:
 )
 def test_columns_are_found_in_any_order_and_language(table: str) -> None:
     pasted = PastedList(table)
-    people = [each for _, line in pasted.lines for each in pasted.people(line)]
-    assert [(each.who, each.address, each.affiliation) for each in people] == [
+    people = [person for _, line in pasted.lines for person in pasted.people(line)]
+    assert [(person.who, person.address, person.affiliation) for person in people] == [
         ("Inés Núñez", "ines@example.org", "Reef")
     ]
 
@@ -112,5 +117,5 @@ async def test_shared_cases(site: Site, index: int) -> None:
     after = await list_members(site)
     assert after[: len(before)] == before
     assert [(name.rstrip(" 0123456789"), *rest[:2]) for name, *rest in after[len(before) :]] == [
-        (each["name"], each["address"], each.get("organisation", "")) for each in case["invited"]
+        (person["name"], person["address"], person.get("organisation", "")) for person in case["invited"]
     ]

@@ -1,4 +1,4 @@
-"""Seventy proposals are graded on one page, without a script."""
+"""Multipart polls on the web, without JavaScript."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ async def test_proposals_are_graded_on_one_page(site: Site) -> None:
     assert (await ana.says("/group set public:yes address:mag")).ok
     await site.world.passes(days=3)
     proposals = "\n".join(f"{n}. Workshop {n}" for n in range(1, 71))
-    heard = await ana.says(f'/poll "Grade the workshops" method:score parts:"{proposals}" closes:"in 8 days"')
-    assert heard.ok, heard.text
-    _, came = await invites(site, ana, KAJA)
-    (letter,) = came.values()
+    reply = await ana.says(f'/poll "Grade the workshops" method:score parts:"{proposals}" closes:"in 8 days"')
+    assert reply.ok, reply.text
+    _, emails = await invites(site, ana, KAJA)
+    (email,) = emails.values()
     visitor = site.visitor()
-    form = await visitor.presses("Give points", await visitor.reads(link_in(letter)))
+    form = await visitor.presses("Give points", await visitor.reads(link_in(email)))
     menus = re.findall(r'<select [^>]*name="([^"]+)"', form.text)
     assert len(menus) == 70
-    graded = {unescape(name): f"{n}={n % 6}" for n, name in enumerate(menus, 1)} | {menus[6]: "7=interest"}
-    said = (await visitor.presses("Vote", form, **graded)).said
-    assert "You do not grade 7." in said
-    assert "wait for your vote" not in said
+    scores = {unescape(name): f"{n}={n % 6}" for n, name in enumerate(menus, 1)} | {menus[6]: "7=interest"}
+    text = (await visitor.presses("Vote", form, **scores)).said
+    assert "You do not grade 7." in text
+    assert "wait for your vote" not in text
     assert (await ben.says("/vote P-1 3")).ok
     assert (await cleo.says("/vote P-1 5 = 5, 1 to 4 = 2")).ok
     assert "2 of 3 voted. 1 more" not in (await ana.says("/poll P-1")).text
@@ -49,10 +49,10 @@ async def test_proposals_are_graded_on_one_page(site: Site) -> None:
 
     form = await visitor.reads("/mag/ask/poll.open")
     chapters = "\n\n".join(f"{n}. Chapter {n}\n{'All of it. ' * 100}" for n in range(1, 51))
-    asked = await visitor.presses(
+    posted = await visitor.presses(
         "Ask 4 people", form, **{"f-question": "Adopt the report?", "f-parts": chapters}
     )
-    assert "Posted: Adopt the report?" in asked.said
+    assert "Posted: Adopt the report?" in posted.said
     assert "Chapter 50 All of it." in (await site.visitor().reads("/mag/P-2")).said
 
 
@@ -60,8 +60,8 @@ async def test_tables_count_no_cancelled_part_and_nobody_twice(site: Site) -> No
     ana, ben, cleo = await seated(site.world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     assert (await ana.says("/group set public:yes address:mag")).ok
     await site.world.passes(days=3)
-    for poll, way, vote in (("P-1", "method:score", "1=5, 2=3"), ("P-2", "", "yes")):
-        await ana.says(f'/poll "Report {poll}" parts:"Names | Votes" {way}')
+    for poll, options, vote in (("P-1", "method:score", "1=5, 2=3"), ("P-2", "", "yes")):
+        await ana.says(f'/poll "Report {poll}" parts:"Names | Votes" {options}')
         for voter in (ana, ben):
             assert (await voter.says(f"/vote {poll} {vote}")).ok
         await ana.says(f"/poll {poll}.1 cancel")

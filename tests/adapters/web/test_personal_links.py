@@ -1,4 +1,4 @@
-"""People without an app: from an e-mail to a counted vote, by plain HTTP."""
+"""Taking part through personal links and plain HTTP, from the first email to a counted vote."""
 
 from __future__ import annotations
 
@@ -27,27 +27,27 @@ _SENDS = re.compile(r'<button class="go">([^<]*)</button></p></form>')
 
 async def test_from_an_e_mail_to_a_counted_vote(site: Site) -> None:
     await founded(site)
-    said = await asks_to_join(site, site.visitor())
-    assert f"Open the link that we sent to {MAIL}, and you are in." in said.said
-    (letter,) = site.letters.take()
-    form = await site.visitor().reads(link_in(letter))
+    result_page = await asks_to_join(site, site.visitor())
+    assert f"Open the link that we sent to {MAIL}, and you are in." in result_page.said
+    (email,) = site.letters.take()
+    form = await site.visitor().reads(link_in(email))
     assert "You are here as Amina Diallo." in form.said
     assert "private sector" not in form.said, "it was chosen before"
-    waits = await site.visitor().presses("Join", form)
-    assert "ana is asked to let you in. Until then you can read." in waits.said
+    pending = await site.visitor().presses("Join", form)
+    assert "ana is asked to let you in. Until then you can read." in pending.said
     ana = site.world.person("ana")
     await lets_in(site)
 
     await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     assert not site.letters.take(), "it comes with the message of the day"
     await site.world.passes(days=1)
-    (letter,) = site.letters.take()
-    assert letter["Subject"].startswith("Vote by Tue 8 Dec")
-    assert letter["To"] == MAIL
-    assert "Shall we meet on Monday?" in text_of(letter)
+    (email,) = site.letters.take()
+    assert email["Subject"].startswith("Vote by Tue 8 Dec")
+    assert email["To"] == MAIL
+    assert "Shall we meet on Monday?" in text_of(email)
 
     phone = site.visitor()
-    page = await phone.reads(link_in(letter))
+    page = await phone.reads(link_in(email))
     assert "Shall we meet on Monday?" in page.said
     voted = await phone.presses("Yes", page)
     assert "You voted yes." in voted.said
@@ -62,27 +62,29 @@ async def test_from_an_e_mail_to_a_counted_vote(site: Site) -> None:
 
 async def test_a_domain_may_have_any_letters(site: Site) -> None:
     await founded(site)
-    said = await asks_to_join(site, site.visitor(), "amina@exämple.org")
-    assert "Open the link that we sent to amina@exämple.org, and you are in." in said.said
-    (letter,) = site.letters.take()
-    assert letter["To"] == "amina@xn--exmple-cua.org"
-    await site.visitor().presses("Join", await site.visitor().reads(link_in(letter)))
+    result_page = await asks_to_join(site, site.visitor(), "amina@exämple.org")
+    assert "Open the link that we sent to amina@exämple.org, and you are in." in result_page.said
+    (email,) = site.letters.take()
+    assert email["To"] == "amina@xn--exmple-cua.org"
+    await site.visitor().presses("Join", await site.visitor().reads(link_in(email)))
     page = await site.visitor().reads("/in")
     await site.visitor().presses("Send me my link", page, mail="Amina@EXÄMPLE.org")
-    assert [letter["Subject"] for letter in site.letters.take()] == ["Open your inbox in Convenor"]
+    assert [email["Subject"] for email in site.letters.take()] == ["Open your inbox in Convenor"]
 
 
-@pytest.mark.parametrize("knows", [True, False])
-async def test_a_name_in_other_letters_needs_a_server_that_knows_them(knows: bool, story_url: str) -> None:
-    async with opened(story_url, knows) as site:
+@pytest.mark.parametrize("supports_utf8", [True, False])
+async def test_a_name_in_other_letters_needs_a_server_that_knows_them(
+    supports_utf8: bool, story_url: str
+) -> None:
+    async with opened(story_url, supports_utf8) as site:
         await founded(site)
-        said = await asks_to_join(site, site.visitor(), "амина@пример.рф")
+        result_page = await asks_to_join(site, site.visitor(), "амина@пример.рф")
         letters = site.letters.take()
-        if not knows:
-            assert (said.status, letters) == (409, [])
-            assert "cannot write to addresses with such letters. Please use another one." in said.said
+        if not supports_utf8:
+            assert (result_page.status, letters) == (409, [])
+            assert "cannot write to addresses with such letters. Please use another one." in result_page.said
             return
-        assert [letter["To"] for letter in letters] == ["амина@xn--e1afmkfd.xn--p1ai"]
+        assert [email["To"] for email in letters] == ["амина@xn--e1afmkfd.xn--p1ai"]
         form = await site.visitor().reads(link_in(*letters))
         assert "is asked to let you in" in (await site.visitor().presses("Join", form)).said
 
@@ -97,10 +99,10 @@ async def test_an_address_needs_a_whole_domain(site: Site) -> None:
         "fatou@exämple",
         f"{'a' * 250}@example.org",
     ):
-        said = await asks_to_join(site, site.visitor(), wrong)
-        assert (said.status, "This is no e-mail address." in said.said) == (409, True), wrong
-        assert 'type="email" autocomplete="email" id="f-own_mail" name="f-own_mail"' in said.text
-        assert f'value="{wrong}"' in said.text, "nobody has to write it again"
+        result_page = await asks_to_join(site, site.visitor(), wrong)
+        assert (result_page.status, "This is no e-mail address." in result_page.said) == (409, True), wrong
+        assert 'type="email" autocomplete="email" id="f-own_mail" name="f-own_mail"' in result_page.text
+        assert f'value="{wrong}"' in result_page.text, "nobody has to write it again"
     assert not site.letters.take()
 
 
@@ -134,14 +136,14 @@ async def test_the_copy_of_ones_data_has_the_address(site: Site) -> None:
 
 @pytest.mark.sqlite
 async def test_opening_a_link_changes_nothing(site: Site) -> None:
-    """Mail scanners open every link, some of them often."""
+    """Email scanners open every link, sometimes repeatedly."""
     await with_amina(site)
     opened = await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     assert opened.ok
     await site.world.passes(days=1)
-    (letter,) = site.letters.take()
-    links = set(re.findall(r"https?://[^\s\"'<>]+/in/[^\s\"'<>]+", letter.as_string().replace("=\n", "")))
-    links |= {link_in(letter), letter["List-Unsubscribe"].strip("<>")}
+    (email,) = site.letters.take()
+    links = set(re.findall(r"https?://[^\s\"'<>]+/in/[^\s\"'<>]+", email.as_string().replace("=\n", "")))
+    links |= {link_in(email), email["List-Unsubscribe"].strip("<>")}
     links |= {"/", "/in", "/harmattan", "/harmattan/P-1", "/harmattan/polls", "/harmattan/ask/member.join"}
     before = content(site)
     for link in links:
@@ -151,7 +153,7 @@ async def test_opening_a_link_changes_nothing(site: Site) -> None:
             assert "Set-Cookie" not in page.headers
     assert content(site) == before
     phone = site.visitor()
-    assert "You voted yes." in (await phone.presses("Yes", await phone.reads(link_in(letter)))).said
+    assert "You voted yes." in (await phone.presses("Yes", await phone.reads(link_in(email)))).said
 
 
 def content(site: Site) -> list[str]:
@@ -163,15 +165,14 @@ async def test_what_is_sent_twice_counts_once_and_what_is_changed_counts(site: S
     await with_amina(site)
     phone = site.visitor()
     page = await phone.reads(await asked(site))
-    said = [await phone.presses(label, page) for label in ("Yes", "Yes", "No", "Yes")]
-    assert said[0].said == said[1].said
-    assert "you now vote no" in said[2].said
-    assert "you now vote yes" in said[3].said
+    pages = [await phone.presses(label, page) for label in ("Yes", "Yes", "No", "Yes")]
+    assert pages[0].said == pages[1].said
+    assert "you now vote no" in pages[2].said
+    assert "you now vote yes" in pages[3].said
     assert "Yes: 1. No: 0" in await result(site)
 
 
 async def test_one_person_has_one_vote_whichever_door(site: Site) -> None:
-    """Ben votes on a chat, then in a browser, which a code has let in."""
     await founded(site)
     ana, ben = site.world.people("ana", "ben")
     await ben.says("/member join government")
@@ -180,30 +181,29 @@ async def test_one_person_has_one_vote_whichever_door(site: Site) -> None:
     code = re.search(r"Your code: ([0-9A-Z-]+)", (await ben.whispers("/member link")).text)
     assert code
     browser = site.visitor()
-    way_in = await browser.reads("/in")
-    wrong = await browser.presses("Open my inbox", way_in, code="AAAA-BBBB-CCCC")
+    sign_in_page = await browser.reads("/in")
+    wrong = await browser.presses("Open my inbox", sign_in_page, code="AAAA-BBBB-CCCC")
     assert "That code is not right" in wrong.said
-    assert ">ben</a>" in (await browser.presses("Open my inbox", way_in, code=code[1])).text
+    assert ">ben</a>" in (await browser.presses("Open my inbox", sign_in_page, code=code[1])).text
     page = await browser.reads("/harmattan/P-1")
     assert "you now vote no" in (await browser.presses("No", page)).said
     assert "Yes: 0. No: 1" in await result(site)
 
 
 async def test_who_came_by_mail_needs_no_place_in_the_channel(site: Site) -> None:
-    """Who came by the channel does, also with an e-mail address."""
     await founded(site)
     ben, chat = site.world.people("ben", "amina")
     await ben.says("/member join government")
     mailed, browser = site.visitor(), site.visitor()
     await joins(site, mailed)
     await browser.presses("Open my inbox", await browser.reads("/in"), code=await code_of(ben))
-    made = await mailed.presses(
+    created = await mailed.presses(
         "Use another account", await mailed.presses("Settings", await mailed.reads("/inbox"))
     )
-    await chat.whispers(f"/member link {re.findall(r'[0-9A-Z]{4}-[0-9A-Z-]{9}', made.said)[0]}")
+    await chat.whispers(f"/member link {re.findall(r'[0-9A-Z]{4}-[0-9A-Z-]{9}', created.said)[0]}")
     assert (await chat.presses("Join them")).ok
-    for each in (ben, chat):
-        await each.leaves()
+    for actor in (ben, chat):
+        await actor.leaves()
     listed = (await site.world.person("ana").says("/member list")).text
     assert (listed.count("left the channel"), "ben (left the channel)" in listed) == (1, True)
 
@@ -216,24 +216,24 @@ async def test_who_joins_twice_has_one_vote(site: Site) -> None:
 
 
 async def test_one_mailbox_is_one_request(site: Site) -> None:
-    """Whatever stands behind a plus sign. At some providers that is somebody else, so it opens nobody's inbox."""
+    """At some providers a plus address belongs to someone else, so it must not open the first one's inbox."""
     await founded(site)
     links = []
-    for mail in ("mal+1@example.org", "mal+2@example.org"):
-        await asks_to_join(site, site.visitor(), mail)
-        (letter,) = site.letters.take()
-        assert letter["To"] == mail
-        links.append(link_in(letter))
+    for address in ("mal+1@example.org", "mal+2@example.org"):
+        await asks_to_join(site, site.visitor(), address)
+        (email,) = site.letters.take()
+        assert email["To"] == address
+        links.append(link_in(email))
     first, second = [await site.visitor().reads(link) for link in links]
     browser = site.visitor()
     assert "is asked to let you in" in (await browser.presses("Join", first)).said
     other = site.visitor()
-    said = await other.presses("Join", second)
-    assert "Open the link that we sent to mal+1@example.org, and you are in." in said.said
+    result_page = await other.presses("Join", second)
+    assert "Open the link that we sent to mal+1@example.org, and you are in." in result_page.said
     assert (await other.reads("/inbox")).status == 403
-    (letter,) = site.letters.take()
-    assert letter["To"] == "mal+1@example.org"
-    await other.presses("Join", await other.reads(link_in(letter)))
+    (email,) = site.letters.take()
+    assert email["To"] == "mal+1@example.org"
+    await other.presses("Join", await other.reads(link_in(email)))
     ana = site.world.person("ana")
     assert (await ana.says("/member confirm")).text.count("wants to join") == 1
     refused = await asks_to_join(site, site.visitor(), "mal+4@example.org")
@@ -241,17 +241,16 @@ async def test_one_mailbox_is_one_request(site: Site) -> None:
 
 
 async def test_nobody_gets_an_account_without_an_address(site: Site) -> None:
-    """Also not by something that is refused first."""
     await founded(site)
     await asks_to_join(site, site.visitor())
-    (letter,) = site.letters.take()
+    (email,) = site.letters.take()
     browser = site.visitor()
-    action, sent = (await browser.reads(link_in(letter))).sends("Join")
-    refused = await browser.sends(action, {**sent, "f-role": "coordinator"})
+    action, form_data = (await browser.reads(link_in(email))).sends("Join")
+    refused = await browser.sends(action, {**form_data, "f-role": "coordinator"})
     assert (refused.status, "You are here as Amina Diallo." in refused.said) == (409, True)
     assert (await browser.reads("/inbox")).status == 403
-    mended = {"f-role": "", "f-stakeholder": "civil society"}
-    assert "is asked to let you in" in (await browser.presses("Join", refused, **mended)).said
+    corrected = {"f-role": "", "f-stakeholder": "civil society"}
+    assert "is asked to let you in" in (await browser.presses("Join", refused, **corrected)).said
     await lets_in(site)
 
 
@@ -259,9 +258,9 @@ async def test_a_coordinator_lets_somebody_in(site: Site) -> None:
     await founded(site)
     ana = site.world.person("ana")
     assert (await ana.says('/member import "Kofi, civil society"')).ok
-    made = await ana.says('/member link who:"Kofi"')
-    assert made.ok, made.text
-    link, code = re.search(r"http\S+/in/\S+", made.text), re.search(r"phone: ([0-9A-Z-]+)", made.text)
+    created = await ana.says('/member link who:"Kofi"')
+    assert created.ok, created.text
+    link, code = re.search(r"http\S+/in/\S+", created.text), re.search(r"phone: ([0-9A-Z-]+)", created.text)
     assert link
     assert code
     kofi = site.visitor()
@@ -281,13 +280,13 @@ async def test_a_missing_reason_brings_the_form_back(site: Site) -> None:
     again = await phone.presses("Post objection", form, **{"f-text": "", "f-resolve": "Wait for the budget."})
     assert "Wait for the budget." in again.text
     assert "fault" in again.text
-    done = await phone.presses("Post objection", again, **{"f-text": "There is no money."})
-    assert "Objection posted: “There is no money.”" in done.said
+    posted = await phone.presses("Post objection", again, **{"f-text": "There is no money."})
+    assert "Objection posted: “There is no money.”" in posted.said
 
 
 @pytest.mark.slow
 async def test_nobody_has_to_type_a_command(site: Site) -> None:
-    """Whatever a coordinator sends: what a chat tells them to type is a button here."""
+    """Wherever a chat reply suggests a command, the web page shows a button."""
     await founded(site)
     code = re.search(r"Your code: (\S+)", (await site.world.person("ana").says("/member link")).text)
     assert code
@@ -302,12 +301,12 @@ async def test_nobody_has_to_type_a_command(site: Site) -> None:
         ):
             continue
         form = await ana.reads(f"/harmattan/ask/{path.replace(' ', '.')}")
-        if not (sends := _SENDS.search(form.text)):
+        if not (submit_button := _SENDS.search(form.text)):
             continue
-        for typed in ({}, {f"f-{name}": "nonsense" for name in spec.by_name}):
-            answer = await ana.presses(sends[1], form, **typed)
-            assert "<code>/" not in answer.text or path == "member link", (path, answer.said)
-            assert "no parameter" not in answer.said, (path, answer.said)
+        for fields in ({}, {f"f-{name}": "nonsense" for name in spec.by_name}):
+            response = await ana.presses(submit_button[1], form, **fields)
+            assert "<code>/" not in response.text or path == "member link", (path, response.said)
+            assert "no parameter" not in response.said, (path, response.said)
     form = await ana.reads("/harmattan/ask/reminder.done")
     refused = await ana.presses("Send", form, **{"f-reminder": "N-7"})
     assert "I cannot find this reminder. To see yours: My reminders" in refused.said
@@ -315,7 +314,7 @@ async def test_nobody_has_to_type_a_command(site: Site) -> None:
 
 
 async def test_a_text_that_is_too_long_is_told(site: Site) -> None:
-    """It stays in the form, unless it is longer than any form."""
+    """The form keeps the text, unless it exceeds the request size limit."""
     await with_amina(site)
     phone = site.visitor()
     form = await phone.presses("Object", await phone.reads(await asked(site, rest="method:consent")))
@@ -343,10 +342,10 @@ async def test_who_comes_too_early_is_reminded(site: Site) -> None:
     assert (await ana.says('/poll open "Shall we meet on Monday?" opens:"in 2 days" closes:"in 5 days"')).ok
     page = await phone.reads("/harmattan/P-1")
     assert "Not open yet Voting opens in 2 days" in page.said
-    done = await phone.presses("Remind me", page)
-    assert "in 2 days" in done.said
-    assert "P-1" in done.said
-    assert done.status == 200
+    posted = await phone.presses("Remind me", page)
+    assert "in 2 days" in posted.said
+    assert "P-1" in posted.said
+    assert posted.status == 200
 
 
 async def test_an_old_page_does_nothing(site: Site) -> None:
@@ -359,7 +358,6 @@ async def test_an_old_page_does_nothing(site: Site) -> None:
 
 
 async def test_who_left_the_group_can_do_nothing_there(site: Site) -> None:
-    """An old session only says who somebody is."""
     phone = await with_amina(site)
     form = await phone.presses("Add action", await phone.reads("/inbox"))
     assert (await site.world.person("ana").says('/member remove "Amina Diallo" reason:"moved"')).ok
@@ -378,21 +376,21 @@ async def test_an_address_that_refuses_is_told_to_the_coordinator(site: Site) ->
 
 
 async def test_who_facilitates_reads_the_answers(site: Site) -> None:
-    """The coordinator uses a chat, and has given an address in the browser."""
+    """The coordinator uses chat, and has added an email address in the browser."""
     await with_amina(site)
     ana, browser = site.world.person("ana"), site.visitor()
     code = re.search(r"Your code: ([0-9A-Z-]+)", (await ana.whispers("/member link")).text)
     assert code
     inbox = await browser.presses("Open my inbox", await browser.reads("/in"), code=code[1])
     await browser.presses("Use this address", inbox, mail="ana@example.org")
-    (letter,) = site.letters.take()
-    saved = await browser.presses("Use this address", await browser.reads(link_in(letter)))
+    (email,) = site.letters.take()
+    saved = await browser.presses("Use this address", await browser.reads(link_in(email)))
     assert "Your email address is now ana@example.org." in saved.said
     assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
     await site.world.passes(days=1)
-    (letter,) = site.letters.take()
-    assert (letter["To"], letter["Reply-To"]) == (MAIL, "ana <ana@example.org>")
-    assert "You can answer this e-mail: ana reads it." in text_of(letter)
+    (email,) = site.letters.take()
+    assert (email["To"], email["Reply-To"]) == (MAIL, "ana <ana@example.org>")
+    assert "You can answer this e-mail: ana reads it." in text_of(email)
 
 
 async def test_unsubscribing_takes_one_click(site: Site) -> None:
@@ -400,28 +398,28 @@ async def test_unsubscribing_takes_one_click(site: Site) -> None:
     ana = site.world.person("ana")
     await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     await site.world.passes(days=1)
-    (letter,) = site.letters.take()
-    assert letter["Subject"] == "Vote by Tue 8 Dec: Shall we meet on Monday?"
-    assert re.search(r"Closes Tue 8 Dec 2026, \d\d:\d\d UTC", text_of(letter))
-    asks = await site.visitor().reads(letter["List-Unsubscribe"].strip("<>"))
-    assert "Stop all e-mails? Stop them One a week" in asks.said
-    sent = await site.visitor().sends(
-        letter["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"}
+    (email,) = site.letters.take()
+    assert email["Subject"] == "Vote by Tue 8 Dec: Shall we meet on Monday?"
+    assert re.search(r"Closes Tue 8 Dec 2026, \d\d:\d\d UTC", text_of(email))
+    confirmation = await site.visitor().reads(email["List-Unsubscribe"].strip("<>"))
+    assert "Stop all e-mails? Stop them One a week" in confirmation.said
+    response = await site.visitor().sends(
+        email["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"}
     )
-    assert sent.status == 200
+    assert response.status == 200
     await ana.says('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
     await site.world.passes(days=6)
     assert not site.letters.take()
 
 
-@pytest.mark.parametrize("wanted", ["Sign out on this device", "Sign out everywhere"])
-async def test_leaving_ends_the_links_too(wanted: str, site: Site) -> None:
-    """They stay in the history of a shared phone."""
+@pytest.mark.parametrize("label", ["Sign out on this device", "Sign out everywhere"])
+async def test_leaving_ends_the_links_too(label: str, site: Site) -> None:
+    """Links remain in the browser history of a shared phone."""
     await with_amina(site)
     link = await asked(site)
     phone = site.visitor()
     await phone.presses("Yes", await phone.reads(link))
-    out = await phone.presses(wanted, await phone.reads("/inbox"))
+    out = await phone.presses(label, await phone.reads("/inbox"))
     assert "You are signed out" in out.said
     assert "cookies" in out.headers["Clear-Site-Data"]
     assert (await phone.reads("/inbox")).status == 403
@@ -429,7 +427,7 @@ async def test_leaving_ends_the_links_too(wanted: str, site: Site) -> None:
 
 
 async def test_signing_out_ends_this_session_and_no_other(site: Site) -> None:
-    """With the links that were opened in it, also if somebody only looked. What somebody copied is no key any more."""
+    """This includes links that were only viewed in the session, and any copy of its cookie."""
     await founded(site)
     laptop, phone = site.visitor(), site.visitor()
     await joins(site, laptop)
@@ -451,7 +449,6 @@ async def test_signing_out_ends_this_session_and_no_other(site: Site) -> None:
 
 
 async def test_who_wants_to_stays_signed_in_for_30_days(site: Site) -> None:
-    """Else until the browser is closed."""
     phone = await with_amina(site)
     inbox = await phone.reads("/inbox")
     (session,) = phone.http.cookie_jar
@@ -482,32 +479,31 @@ async def test_a_link_is_good_until_a_week_after_the_close(site: Site) -> None:
 
 
 async def test_a_first_vote_costs_little(site: Site) -> None:
-    """On a slow line, by somebody who was never here: three requests, 15 kB. The e-mail has under 10 kB."""
     await with_amina(site)
     assert (
         await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     ).ok
     await site.world.passes(days=1)
-    (letter,) = site.letters.take()
-    assert len(letter.as_bytes()) < 10_000
+    (email,) = site.letters.take()
+    assert len(email.as_bytes()) < 10_000
     phone = site.visitor()
-    page = await phone.reads(link_in(letter))
+    page = await phone.reads(link_in(email))
     sheet = await phone.reads(STYLE)
     voted = await phone.presses("Yes", page)
     assert "You voted yes." in voted.said
-    assert sum(int(each.headers["Content-Length"]) for each in (page, sheet, voted)) < 15_000
+    assert sum(int(response.headers["Content-Length"]) for response in (page, sheet, voted)) < 15_000
 
 
 async def test_one_e_mail_a_day_at_most_and_on_mondays_the_week(site: Site) -> None:
     await with_amina(site)
     ana = site.world.person("ana")
-    for number in range(14):  # From Thursday, one in the morning and one in the evening.
+    for number in range(14):  # Two polls a day, starting on Thursday.
         await ana.says(f'/poll open "Question {number}?" closes:"in 5 days"')
         await site.world.passes(hours=12)
     letters = site.letters.take()
-    days = [letter["Date"].datetime.strftime("%a") for letter in letters]
+    days = [email["Date"].datetime.strftime("%a") for email in letters]
     assert days == ["Fri", "Sat", "Sun", "Mon", "Tue", "Wed", "Thu"], "a weekend holds back no question"
-    weekly = ["This week" in text_of(letter) for letter in letters]
+    weekly = ["This week" in text_of(email) for email in letters]
     assert weekly == [day == "Mon" for day in days]
 
 
@@ -523,12 +519,11 @@ async def test_an_old_link_tells_what_came_of_it(site: Site) -> None:
 
 
 async def test_what_chat_says_of_the_record_leads_there(site: Site) -> None:
-    """Who reads *This week* or checks the record can compare it on their own computer."""
     await founded(site)
     ana, visitor = site.world.person("ana"), site.visitor()
     checked = (await ana.says("/record verify")).text.split()
     (file,) = (word for word in checked if word.endswith("/harmattan/record.json"))
     assert '"entries"' in (await visitor.reads(file.removeprefix(site.url))).text
-    (kept,) = (word for word in (await ana.says("/digest now")).text.split() if "/record#" in word)
-    page, _, fingerprint = kept.removeprefix(site.url).partition("#")
+    (link,) = (word for word in (await ana.says("/digest now")).text.split() if "/record#" in word)
+    page, _, fingerprint = link.removeprefix(site.url).partition("#")
     assert "still in the record" in (await visitor.reads(f"{page}?fingerprint={fingerprint}")).said

@@ -1,4 +1,4 @@
-"""The playground: its story, its tour, and that only its own pages reach it."""
+"""The playground: its sample story, its tour, and its protection against cross-site requests."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
 
 @pytest.fixture
 async def playground(tmp_path: Path) -> AsyncIterator[str]:
-    """Its address."""
+    """The URL of a running playground."""
     opened: asyncio.Future[str] = asyncio.get_running_loop().create_future()
     running = asyncio.create_task(play_in_browser(tmp_path, free_port(), opened.set_result))
     await asyncio.wait((running, opened), return_when=asyncio.FIRST_COMPLETED)
@@ -44,18 +44,18 @@ def test_it_says_at_once_that_it_prepares(tmp_path: Path) -> None:
 @pytest.mark.parametrize("language", STORIES)
 async def test_everything_in_the_story_is_accepted(language: str, tmp_path: Path) -> None:
     story = read_story(STORIES[language].read_text("utf-8"))
-    stage = Simulation(fresh(tmp_path), VirtualClock(MONDAY), callers=ConsoleUsers(language))
-    await stage.open()
+    simulation = Simulation(fresh(tmp_path), VirtualClock(MONDAY), callers=ConsoleUsers(language))
+    await simulation.open()
     for line in story.lines:
-        step = await perform(stage, line)
+        step = await perform(simulation, line)
         assert step.ok, step
-    await stage.close()
-    assert stage.clock.now() == MONDAY + TOLD
+    await simulation.close()
+    assert simulation.clock.now() == MONDAY + TOLD
     assert len(story.tour) == 5
 
 
 async def tab_to(page: Page, name: str, keys: str = "Tab", most: int = 40) -> None:
-    """Goes on with the keyboard until it stands on what has this name."""
+    """Press a key until the element with this name has the focus."""
     for _ in range(most):
         await page.keyboard.press(keys)
         if await page.evaluate("document.activeElement.innerText || document.activeElement.value") == name:
@@ -64,7 +64,7 @@ async def tab_to(page: Page, name: str, keys: str = "Tab", most: int = 40) -> No
 
 
 async def to_the_line(page: Page) -> None:
-    """By the link that stands first on the page."""
+    """Move the focus to the command line by using the skip link."""
     await tab_to(page, "Skip to the command line", "Shift+Tab")
     await page.keyboard.press("Enter")
 
@@ -72,21 +72,21 @@ async def to_the_line(page: Page) -> None:
 async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser) -> None:
     async with browser.page() as page:
         await page.goto(playground)
-        ticked, answer = page.locator(".tour .ok"), page.locator("#answer")
+        ticked, reply = page.locator(".tour .ok"), page.locator("#answer")
 
         first = page.locator("article:visible").first
         await expect(first).to_contain_text("No votes yet from")
         await expect(first).to_be_in_viewport(ratio=1)
         await tab_to(page, "Yes", most=12)
         await page.keyboard.press("Enter")
-        await expect(answer).to_contain_text("You voted yes")
-        await expect(answer).to_contain_text("Only you see this")
+        await expect(reply).to_contain_text("You voted yes")
+        await expect(reply).to_contain_text("Only you see this")
         await expect(ticked).to_have_count(1)
 
         await tab_to(page, "Amina", "Shift+Tab")
         await page.keyboard.press("ArrowDown")
         await expect(page.get_by_role("radio", name="Kwabena")).to_be_checked()
-        await expect(answer).to_have_count(0)
+        await expect(reply).to_have_count(0)
         await page.keyboard.press("ArrowDown")
         await expect(page.get_by_role("radio", name="Rosine")).to_be_focused()
         await to_the_line(page)
@@ -96,7 +96,7 @@ async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser) -> 
         await page.keyboard.type("Two languages are enough.")
         await tab_to(page, "Post objection")
         await page.keyboard.press("Enter")
-        await expect(answer).to_contain_text("Objection posted")
+        await expect(reply).to_contain_text("Objection posted")
         await expect(ticked).to_have_count(2)
 
         await tab_to(page, "+1 day", "Shift+Tab")
@@ -118,7 +118,7 @@ async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser
     async with browser.page(width=375) as page:
         await page.set_viewport_size({"width": 375, "height": 667})
         await page.goto(playground)
-        step, answer = page.locator(".tour li:visible"), page.locator("#answer")
+        step, reply = page.locator(".tour li:visible"), page.locator("#answer")
         yes, no = (page.get_by_role("button", name=name, exact=True) for name in ("Yes", "No"))
         await expect(yes).to_be_in_viewport(ratio=1)
         await expect(step).to_have_text("Vote on P-2, the first question.")
@@ -126,7 +126,7 @@ async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser
         await expect(no).to_have_attribute("aria-pressed", "true")
         await yes.click()
         await expect(page.locator("[aria-pressed]")).to_have_text("Yes")
-        await expect(answer).to_be_in_viewport(ratio=1)
+        await expect(reply).to_be_in_viewport(ratio=1)
         await expect(yes).to_be_in_viewport()
 
         await expect(step).to_have_text("Become Rosine. Object to P-3.")
@@ -134,17 +134,17 @@ async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser
         await expect(step).to_have_text("Object to P-3.")
         await expect(page.locator("[aria-pressed]")).to_have_count(0)
         await page.get_by_role("button", name="Agree").last.click()
-        await expect(answer).to_contain_text("You voted agree")
-        await page.get_by_role("button", name="Object").last.click()  # A window takes the place of an answer.
-        await expect(answer.get_by_role("heading")).to_be_in_viewport(ratio=1)
+        await expect(reply).to_contain_text("You voted agree")
+        await page.get_by_role("button", name="Object").last.click()  # The form replaces the previous reply.
+        await expect(reply.get_by_role("heading")).to_be_in_viewport(ratio=1)
         await page.get_by_label("What would go wrong?").fill("One place is too few.")
         await page.get_by_role("button", name="Post objection").click()
 
         await expect(step).to_contain_text("Become Noor.")
         await page.get_by_role("radio", name="Noor").check()
         await page.locator("#public").get_by_role("button", name="Comment").first.click()
-        await answer.locator("textarea").first.fill("Begin with those that have a clinic.")
-        await answer.locator("button.go").click()
+        await reply.locator("textarea").first.fill("Begin with those that have a clinic.")
+        await reply.locator("button.go").click()
         await expect(page.locator("#public")).to_contain_text("Begin with those that have a clinic.")
 
         await expect(step).to_have_text("Become Amina. Move on by a day: did P-2 pass?")
@@ -159,15 +159,15 @@ async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser
 
 
 async def test_the_tour_does_not_ask_for_a_vote_that_is_over(playground: str) -> None:
-    async with ClientSession() as outside:
-        for sent in (
+    async with ClientSession() as http:
+        for form_data in (
             {"who": "Amina", "line": "/vote P-2 yes"},
             {"who": "Kwabena", "line": "/poll close P-2"},
         ):
-            await outside.post(f"{playground}/do", data=sent)
-        assert '<li class="ok">Move on by a day' in await (await outside.get(playground)).text()
-        await outside.post(f"{playground}/play", data={"again": "yes"})
-        page = await (await outside.post(f"{playground}/play", data={"pass": "1d"})).text()
+            await http.post(f"{playground}/do", data=form_data)
+        assert '<li class="ok">Move on by a day' in await (await http.get(playground)).text()
+        await http.post(f"{playground}/play", data={"again": "yes"})
+        page = await (await http.post(f"{playground}/play", data={"pass": "1d"})).text()
         assert '<li class="ok">Vote on P-2' in page
 
 
@@ -196,40 +196,38 @@ async def test_everybody_can_use_it(playground: str, browser: Browser) -> None:
 
 
 async def test_only_its_own_pages_reach_it_and_it_has_public_ones(playground: str) -> None:
-    elsewhere, cross = {"Host": "evil.example"}, {"Sec-Fetch-Site": "cross-site"}
-    async with ClientSession() as outside:
+    foreign_host, cross_site = {"Host": "evil.example"}, {"Sec-Fetch-Site": "cross-site"}
+    async with ClientSession() as http:
         for path in ("/", "/convenor.css", "/play.js", "/play/changes"):
-            assert (await outside.get(playground + path, headers=elsewhere)).status == 421
+            assert (await http.get(playground + path, headers=foreign_host)).status == 421
         for path in ("/do", "/play"):
-            assert (await outside.post(playground + path, headers=cross)).status == 403
-        public = await outside.get(f"{playground}/play/public")
+            assert (await http.post(playground + path, headers=cross_site)).status == 403
+        public = await http.get(f"{playground}/play/public")
         assert public.url.path == "/rural-access"
-        assert (
-            "Half of us cannot travel." in await (await outside.get(f"{playground}/rural-access/P-3")).text()
-        )
-        assert (await outside.get(f"{playground}/inbox")).url.path == "/"
-        assert len(await (await outside.get(f"{playground}/play.js")).read()) < 15_000
+        assert "Half of us cannot travel." in await (await http.get(f"{playground}/rural-access/P-3")).text()
+        assert (await http.get(f"{playground}/inbox")).url.path == "/"
+        assert len(await (await http.get(f"{playground}/play.js")).read()) < 15_000
 
 
 async def test_it_speaks_the_language_of_the_first_browser(playground: str) -> None:
-    async with ClientSession(headers={"Accept-Language": "fr-CA,fr;q=0.9"}) as outside:
-        page = await (await outside.get(playground)).text()
+    async with ClientSession(headers={"Accept-Language": "fr-CA,fr;q=0.9"}) as http:
+        page = await (await http.get(playground)).text()
         assert '<html lang="fr">' in page
         assert "Interpréter chaque séance plénière en quatre langues" in page
-        answer = await outside.post(f"{playground}/do", data={"who": "Amina", "line": "/vote P-3 d'accord"})
-        assert "Vous avez voté" in await answer.text()
+        reply = await http.post(f"{playground}/do", data={"who": "Amina", "line": "/vote P-3 d'accord"})
+        assert "Vous avez voté" in await reply.text()
 
 
 async def test_a_form_says_what_is_wrong_in_it(playground: str) -> None:
     form = {"who": "Amina", "path": "poll open", "f-question": "Tea?", "f-method": "usual"}
-    async with ClientSession() as outside:
-        page = await outside.post(f"{playground}/do", data={**form, "f-closes": "2020-12-01T10:00"})
+    async with ClientSession() as http:
+        page = await http.post(f"{playground}/do", data={**form, "f-closes": "2020-12-01T10:00"})
         assert "has passed. Choose a later time." in await page.text()
 
 
 async def test_two_windows_show_the_same(playground: str, browser: Browser) -> None:
-    async with browser.page() as one, browser.page() as other:
-        await one.goto(playground)
-        await other.goto(f"{playground}/?who=Rosine")
-        await one.get_by_role("button", name="Agree").last.click()
-        await expect(other.locator("article", has_text="P-3").last).to_contain_text("3 of 4 voted")
+    async with browser.page() as first, browser.page() as second:
+        await first.goto(playground)
+        await second.goto(f"{playground}/?who=Rosine")
+        await first.get_by_role("button", name="Agree").last.click()
+        await expect(second.locator("article", has_text="P-3").last).to_contain_text("3 of 4 voted")

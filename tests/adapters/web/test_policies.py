@@ -1,4 +1,4 @@
-"""A group's own words for people without a chat: in invitations, and on pages."""
+"""Participation policies in invitations and on web pages."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ async def test_terms_questions_and_the_glossary_on_the_web(site: Site) -> None:
     assert f"{QUESTION} Small providers" in (await public.reads("/harmattan/P-1")).said
     assert f"{QUESTION} No answer." in (await public.reads("/harmattan/P-2")).said
 
-    _, came = await invites(site, ana, f"Kaja Petersen <{KAJA}>, government")
-    assert "Terms for contributions:" in text_of(came[KAJA])
-    assert TERMS not in text_of(came[KAJA]), "no link of a group that nobody knows yet"
+    _, emails = await invites(site, ana, f"Kaja Petersen <{KAJA}>, government")
+    assert "Terms for contributions:" in text_of(emails[KAJA])
+    assert TERMS not in text_of(emails[KAJA]), "no link of a group that nobody knows yet"
     kaja = site.visitor()
-    await kaja.presses("Yes", await kaja.reads(link_in(came[KAJA])))
+    await kaja.presses("Yes", await kaja.reads(link_in(emails[KAJA])))
     assert "For whom do you speak?" in (await kaja.reads("/inbox")).said
     assert "Policy development" in (await kaja.presses("Glossary", await kaja.reads("/harmattan"))).said
     page = await kaja.reads("/inbox")

@@ -1,4 +1,4 @@
-"""No invitation leaves before our address is known to work from outside."""
+"""Invitations are sent only once the server's URL is known to be publicly reachable."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ MAIL = {"CONVENOR_MAIL_FROM": "bot@example.org", "CONVENOR_SECRET_KEY": SECRET}
 def make_platforms(
     url: str, server: str = "smtp://127.0.0.1:25"
 ) -> tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]:
-    given = {**MAIL, "CONVENOR_SMTP_URL": server} | ({"CONVENOR_WEB_URL": url} if url else {})
-    return make_web_and_email(Settings.model_validate(given), VirtualClock(START))
+    variables = {**MAIL, "CONVENOR_SMTP_URL": server} | ({"CONVENOR_WEB_URL": url} if url else {})
+    return make_web_and_email(Settings.model_validate(variables), VirtualClock(START))
 
 
 @pytest.mark.parametrize(
@@ -69,19 +69,19 @@ async def test_the_pages_say_what_is_missing_before_anything_is_typed(story_url:
         assert "E-mail addresses do not work yet" in repr(field.hint)
         assert "no public address" in (await ana.says("/member import Kaja <kaja@example.org>")).text
         assert (await ana.says("/member import @ben, government")).ok
-        told = {each.about: each for each in await site.email.check(())}
-        assert "Set CONVENOR_WEB_URL" in told["address"].mend
+        findings = {finding.about: finding for finding in await site.email.check(())}
+        assert "Set CONVENOR_WEB_URL" in findings["address"].mend
 
 
 async def test_a_visitor_from_outside_proves_the_address(story_url: str) -> None:
     async with opened(story_url, CONVENOR_WEB_URL=OUTSIDE, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
         visitor, ana = site.visitor(), await begun(site)
-        ours, afar = {"Host": "decisions.invalid"}, {"X-Forwarded-For": "93.184.216.34"}
-        for headers in ({}, ours, afar, {**ours, "X-Forwarded-For": "192.168.1.20"}):
+        public_host, external_client = {"Host": "decisions.invalid"}, {"X-Forwarded-For": "93.184.216.34"}
+        for headers in ({}, public_host, external_client, {**public_host, "X-Forwarded-For": "192.168.1.20"}):
             page = await visitor.reads("/start", "GET", **headers)
             assert f"Invitations wait until {OUTSIDE} was opened from outside." in page.said
         assert not (await ana.says("/member import Kaja <kaja@example.org>")).ok
-        await visitor.reads("/", "GET", **ours, **afar)
+        await visitor.reads("/", "GET", **public_host, **external_client)
         await ana.says("/member import Kaja <kaja@example.org>")
         await ana.presses("Send invitations")
         await site.world.passes(minutes=1)
@@ -89,12 +89,12 @@ async def test_a_visitor_from_outside_proves_the_address(story_url: str) -> None
 
 
 async def test_check_does_not_call_a_silent_proxy_well(story_url: str) -> None:
-    silent = f"https://127.1:{free_port()}"  # This machine, spelled like a name.
-    async with opened(story_url, CONVENOR_WEB_URL=silent) as site:
+    url = f"https://127.1:{free_port()}"  # A loopback address that looks like a host name.
+    async with opened(story_url, CONVENOR_WEB_URL=url) as site:
         site.platform.links.unreachable = None
-        (told,) = (each for each in await site.email.check(()) if each.about == "address")
-        assert told.unsure
-        assert "does not answer this machine" in told.found
+        (finding,) = (result for result in await site.email.check(()) if result.about == "address")
+        assert finding.unsure
+        assert "does not answer this machine" in finding.found
 
 
 async def test_invitations_on_their_way_wait_while_the_address_is_in_doubt(site: Site) -> None:
@@ -113,8 +113,8 @@ async def test_invitations_on_their_way_wait_while_the_address_is_in_doubt(site:
 async def test_the_button_of_the_test_e_mail_starts_the_first_group(site: Site) -> None:
     assert "is no e-mail address" in (await site.email.send_test("ana")).found
     assert not (await site.email.send_test("ana@example.org")).mend
-    (letter,) = site.letters.take()
-    assert "First question" in (await site.visitor().reads(link_in(letter))).said
+    (email,) = site.letters.take()
+    assert "First question" in (await site.visitor().reads(link_in(email))).said
 
 
 async def test_check_tells_a_secret_key_that_was_replaced(tmp_path: Path) -> None:
@@ -131,11 +131,11 @@ def test_check_fills_in_the_page_for_the_next_operator(tmp_path: Path) -> None:
     convenor("play", "tea.play", "--database", "sqlite:///convenor.db", folder=tmp_path)
     server = f"smtp://bot%40example.org:hush@127.0.0.1:{free_port()}"
     page = convenor("check", "--handover", folder=tmp_path, CONVENOR_SMTP_URL=server, **MAIL).stdout
-    known = page.partition("What only people know")[0]
-    assert "<td></td>" not in known
-    assert "127.0.0.1, as bot@example.org" in known
-    assert "second coordinator</td>\n<td>Tea &lt;b&gt;</td>" in known
-    assert "so no invitation leaves" in known
+    generated = page.partition("What only people know")[0]
+    assert "<td></td>" not in generated
+    assert "127.0.0.1, as bot@example.org" in generated
+    assert "second coordinator</td>\n<td>Tea &lt;b&gt;</td>" in generated
+    assert "so no invitation leaves" in generated
     assert "hush" not in page
     assert SECRET not in page
     assert "stylesheet" not in page

@@ -1,4 +1,4 @@
-"""What strangers do with public pages: they comment and sign, and some of them only want to do harm."""
+"""Comments and signatures from the public, including abusive ones."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from tests.support.scenarios.web_members import founded, sends
 from tests.support.site import Site, opened
 
 BAD = "<!channel> @everyone <b>[bank](https://evil.example)\u202e"
-"""It would ping everybody, lead away and turn the line round."""
+"""Text that tries to ping everyone, link to another site and reverse the writing direction."""
 
 NEW = {"Accept-Language": "en"}
-"""Pages are kept for some seconds, for each language that is asked for."""
+"""Pages are cached briefly for each requested language, so this header gets a fresh copy."""
 
 
 async def test_strangers_cannot_flood_or_deceive(story_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -24,10 +24,10 @@ async def test_strangers_cannot_flood_or_deceive(story_url: str, monkeypatch: py
     async with opened(story_url) as site:
         ana = site.world.person("ana")
         await founded(site)
-        heard = await ana.says(
+        reply = await ana.says(
             '/call "The draft" asks:comments parts:"1. Purpose\n2. Access" closes:"in 50 days"'
         )
-        assert heard.ok, heard.text
+        assert reply.ok, reply.text
         page = await site.visitor().reads("/harmattan/P-1")
         assert page.said.count("Comment ") == 2, "each part has its own link"
         form = await site.visitor().presses("Comment", page)
@@ -35,20 +35,20 @@ async def test_strangers_cannot_flood_or_deceive(story_url: str, monkeypatch: py
         address = "/harmattan/ask/objection.raise?poll=P-1&kind=comment"
 
         bad = {"text": BAD, "organisation": BAD, "part": "2"}
-        said = await sends(site, address, "Send comment", "eve@example.org", name=BAD, **bad)
-        assert "Comment posted" in said.said
-        for where in ("/harmattan/P-1", "/harmattan/comments?poll=P-1", "/harmattan/O-1"):
-            shown = (await site.visitor().reads(where, **NEW)).text
-            assert "evil.example" in shown, where
-            assert not [each for each in ("https://evil", "<b>", "\u202e") if each in shown], where
+        response = await sends(site, address, "Send comment", "eve@example.org", name=BAD, **bad)
+        assert "Comment posted" in response.said
+        for path in ("/harmattan/P-1", "/harmattan/comments?poll=P-1", "/harmattan/O-1"):
+            html = (await site.visitor().reads(path, **NEW)).text
+            assert "evil.example" in html, path
+            assert not [fragment for fragment in ("https://evil", "<b>", "\u202e") if fragment in html], path
         assert "https://evil" not in (await ana.whispers("/me")).text + (await ana.says("/comments P-1")).text
 
         for number in range(4):
-            said = await sends(site, address, "Send comment", f"bot{number}@example.org", text="Stop!")
-            assert "Comment posted" in said.said
-        said = await sends(site, address, "Send comment", "bot9@example.org", text="Stop!")
-        assert said.status == 429
-        assert "Very many people wrote from your network today. Try again tomorrow." in said.said
+            response = await sends(site, address, "Send comment", f"bot{number}@example.org", text="Stop!")
+            assert "Comment posted" in response.said
+        response = await sends(site, address, "Send comment", "bot9@example.org", text="Stop!")
+        assert response.status == 429
+        assert "Very many people wrote from your network today. Try again tomorrow." in response.said
         assert "5 comments wait for an answer" in (await ana.whispers("/me")).text
         for line in ('/call "The draft" asks:comments', '/call "Second draft" asks:comments like:P-1'):
             assert not (await ana.says(line)).ok, "the first one is open"
@@ -58,18 +58,18 @@ async def test_strangers_cannot_flood_or_deceive(story_url: str, monkeypatch: py
         assert again == [True, True, True, True, False], "one text, and three times other words"
 
         visitor = site.visitor()
-        given = {"f-text": "I never confirm.", "f-own_name": "Gil", "f-own_mail": "gil@example.org"}
-        await visitor.presses("Send comment", await visitor.reads(address), **given)
+        fields = {"f-text": "I never confirm.", "f-own_name": "Gil", "f-own_mail": "gil@example.org"}
+        await visitor.presses("Send comment", await visitor.reads(address), **fields)
         assert (
             "I never confirm"
             not in (await site.visitor().reads("/harmattan/P-1", **{"Accept-Language": "fr"})).text
         )
-        kept = sa.select(sa.func.count()).where(VAULT.c.space.like("until %"))
+        count_pending = sa.select(sa.func.count()).where(VAULT.c.space.like("until %"))
         store = site.world.app.store
-        assert await store.read(lambda tx: tx.exec(kept).first()) != (0,)
+        assert await store.read(lambda tx: tx.exec(count_pending).first()) != (0,)
         await site.world.passes(days=32)
         await site.world.app.jobs.purge_expired(site.world.now)
-        assert await store.read(lambda tx: tx.exec(kept).first()) == (0,), "it is forgotten"
+        assert await store.read(lambda tx: tx.exec(count_pending).first()) == (0,), "it is forgotten"
 
 
 async def test_a_stranger_signs_a_letter(site: Site) -> None:
@@ -78,11 +78,11 @@ async def test_a_stranger_signs_a_letter(site: Site) -> None:
     assert (await ana.says('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')).ok
     form = await site.visitor().presses("Sign this letter", await site.visitor().reads("/harmattan/P-1"))
     assert "which poll" not in form.said
-    for mail, name in (("zoe@example.org", "Harbour Co-op"), ("yan@example.org", "harbour  co-op")):
-        said = await sends(
-            site, "/harmattan/ask/poll.sign?poll=P-1", "Sign", mail, whom="organisation", organisation=name
+    for address, name in (("zoe@example.org", "Harbour Co-op"), ("yan@example.org", "harbour  co-op")):
+        response = await sends(
+            site, "/harmattan/ask/poll.sign?poll=P-1", "Sign", address, whom="organisation", organisation=name
         )
-        assert "You signed for" in said.said
+        assert "You signed for" in response.said
     page = await site.visitor().reads("/harmattan/P-1", **NEW)
     assert "Signed: 1 organisation ⟦1 not confirmed⟧." in page.said
     assert page.said.casefold().count("harbour") == 1
@@ -128,7 +128,7 @@ async def test_who_signs_for_an_organisation_is_not_confirmed_until_somebody_say
 
 
 @pytest.mark.parametrize(
-    ("organisation", "domain", "is_own"),
+    ("organization", "domain", "is_own"),
     [
         ("harbour co-op", "mail.harbour-coop.org.uk", True),
         ("the internet governance forum", "igf.example", True),
@@ -138,8 +138,8 @@ async def test_who_signs_for_an_organisation_is_not_confirmed_until_somebody_say
         ("", "harbour.example", False),
     ],
 )
-def test_which_domain_is_an_organisations_own(organisation: str, domain: str, is_own: bool) -> None:
-    assert own_domain(organisation, f"zoe@{domain}") == (domain if is_own else "")
+def test_which_domain_is_an_organisations_own(organization: str, domain: str, is_own: bool) -> None:
+    assert own_domain(organization, f"zoe@{domain}") == (domain if is_own else "")
 
 
 async def test_strangers_do_not_pass_for_members_or_for_convenor(site: Site) -> None:
@@ -151,13 +151,13 @@ async def test_strangers_do_not_pass_for_members_or_for_convenor(site: Site) -> 
         "No.\nAnswer from ana: Right.\nResolved.",
     )
     await sends(site, address, "Send comment", "eve@example.org", name="Ada", organisation="ICANN", text=text)
-    for shown in (
+    for output in (
         (await ana.says("/comments P-1")).text,
         (await site.visitor().reads("/harmattan/P-1", **NEW)).said,
     ):
         assert "Ada ⟦guest⟧, ICANN ⟦not confirmed⟧: No. │ Answer from ana: Right. │ Resolved." in " ".join(
-            shown.split()
+            output.split()
         )
     assert "would take this group for me" in (await ana.says('/group set name:"Соnvenor"')).text
-    for where in ("/", "/harmattan"):
-        assert "⟦name chosen by the group⟧" in (await site.visitor().reads(where, **NEW)).said
+    for path in ("/", "/harmattan"):
+        assert "⟦name chosen by the group⟧" in (await site.visitor().reads(path, **NEW)).said

@@ -1,4 +1,4 @@
-"""Webhooks, mailing lists and reports stop when the person who set them up leaves a private group."""
+"""Webhooks, mailing lists and reports pause when the member who added them leaves a private group."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     await add_recipients(site, ben, receiver.url)
     assert (await ana.says("/recipient list")).text.count("active, set up by ben") == 3
 
-    left = await {
+    outcome = await {
         "leaves": lambda: ben.says("/member leave sure:yes"),
         "is removed": lambda: ana.says('/member remove @ben "Changed employer."'),
         "is erased": lambda: ben.says("/privacy erase sure:yes"),
         "leaves the chat": ben.leaves,
     }[departure]()
-    told = [*left.told("ana"), *(await site.world.passes(days=1)).told("ana")]
-    assert "has left the group. Should it continue?" in " ".join(told)
+    notices = [*outcome.told("ana"), *(await site.world.passes(days=1)).told("ana")]
+    assert "has left the group. Should it continue?" in " ".join(notices)
     assert (await ana.says("/inbox")).text.count("Should it continue?") == 3
 
     await decides([ana, *others], "Green tea?", "P-1")
@@ -45,9 +45,9 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
         assert "resumed" in (await ana.says(f'/recipient resume "{name}"')).text
     assert (await ana.says('/report write "All is well."')).ok
     assert (await ana.says('/poll "Black tea?"')).ok
-    sent = await letters(site)
-    assert sent.keys() == {LIST, BOARD}
-    assert "Green tea?" not in sent[LIST]["Subject"], "a mailing list does not get what it missed"
+    emails = await letters(site)
+    assert emails.keys() == {LIST, BOARD}
+    assert "Green tea?" not in emails[LIST]["Subject"], "a mailing list does not get what it missed"
     assert [event["type"] for event in receiver.take()] == ["decision.made"], "the missed event follows"
     assert "Should it continue?" not in (await ana.says("/inbox")).text
 

@@ -1,4 +1,4 @@
-"""Reports and tables of answers, as the public and a receiver read them."""
+"""Reports and dispositions of comments, as seen by the public and by report recipients."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ async def test_the_public_and_a_receiver_learn_nothing_of_private_times_and_sing
     )
     for question in ("Dismiss the treasurer?", "Publish the draft?"):
         await says(ana, f'/poll "{question}" closes:"in 4 days"')
-        for each in everybody[:5]:
-            await says(each, "/vote yes")
+        for voter in everybody[:5]:
+            await says(voter, "/vote yes")
         await world.passes(days=4)
         if "Dismiss" in question:
             await says(
@@ -41,13 +41,13 @@ async def test_the_public_and_a_receiver_learn_nothing_of_private_times_and_sing
 
     await says(ana, "/report schedule year receiver:board@example.org", '/report write "All is well."')
     await site.settles()
-    (letter,) = site.letters.take()
-    said = " ".join(text_of(letter).split())
-    assert (letter["To"], letter["Subject"]) == ("board@example.org", "Report: Tea, 2026")
+    (email,) = site.letters.take()
+    body = " ".join(text_of(email).split())
+    assert (email["To"], email["Subject"]) == ("board@example.org", "Report: Tea, 2026")
     assert all(
-        text in said for text in ("2 decisions.", "Voted: 83 %.", "All is well.", "/tea/report?period=2026")
+        text in body for text in ("2 decisions.", "Voted: 83 %.", "All is well.", "/tea/report?period=2026")
     )
-    assert not any(word in said for word in ("treasurer", "lawyer", "Lawsuit"))
+    assert not any(word in body for word in ("treasurer", "lawyer", "Lawsuit"))
     assert "board@" not in (await visitor.reads("/tea/record.json")).text
 
 
@@ -98,8 +98,8 @@ async def test_a_facilitator_without_a_chat_follows_up_and_reports(site: Site) -
     await world.passes(days=25)
 
     browser = site.visitor()
-    letter = next(each for each in reversed(site.letters.take()) if "A report is due" in text_of(each))
-    form = await browser.presses("Write report", await browser.reads(link_in(letter)))
+    email = next(email for email in reversed(site.letters.take()) if "A report is due" in text_of(email))
+    form = await browser.presses("Write report", await browser.reads(link_in(email)))
     assert "Sent:" in (await browser.presses("Send report", form, **{"f-first": "The data."})).said
     assert "What is on track? The data." in (await site.visitor().reads("/harmattan/2026-q4")).said
 
@@ -114,7 +114,7 @@ async def test_the_first_weekly_mail_of_a_year_leads_to_the_last_one(site: Site)
     await with_amina(site)
     await says(site.world.person("ana"), "/group set public:no")
     await site.world.passes(days=50)
-    (letter,) = (each for each in site.letters.take() if "Read 2026" in text_of(each))
-    link = re.search(r"http\S+", text_of(letter).partition("Read 2026")[2])
+    (email,) = (email for email in site.letters.take() if "Read 2026" in text_of(email))
+    link = re.search(r"http\S+", text_of(email).partition("Read 2026")[2])
     assert link is not None
     assert "2026 No decisions." in (await site.visitor().reads(link[0])).said, "the link is her own"

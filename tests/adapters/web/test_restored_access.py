@@ -1,4 +1,4 @@
-"""A restore revives no token, link, session or recipient that was ended after the backup."""
+"""Restoring a backup does not revive tokens, links, sessions or recipients that were revoked after it."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ async def test_a_restore_revives_nothing_that_was_ended(tmp_path: Path, receiver
         (cookie,) = (f"{morsel.key}={morsel.value}" for morsel in thief.http.cookie_jar)
         revert_link = (await change_address(site, thief, THIEF))[KAJA]
         await add_recipients(site, ana, receiver.url)
-        tool, code = await tool_of(site, ana), await code_of(ana)
+        client, code = await tool_of(site, ana), await code_of(ana)
         backup = backed_up(site.world)
         for line in (
             '/token revoke "Script" sure:yes',
@@ -41,13 +41,13 @@ async def test_a_restore_revives_nothing_that_was_ended(tmp_path: Path, receiver
     assert (await restore(url, None, clock)).revoked_tokens == 1
 
     async with opened(url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
-        ana, tool.visitor = site.world.person("ana"), site.visitor()
-        heard = await site.world.passes_until(clock.now() + timedelta(minutes=1))
+        ana, client.visitor = site.world.person("ana"), site.visitor()
+        reply = await site.world.passes_until(clock.now() + timedelta(minutes=1))
         assert "All API tokens, sign-in links and calendar subscriptions were revoked." in " ".join(
-            heard.posts
+            reply.posts
         )
-        await tool.says("/inbox")
-        assert tool.status == 401
+        await client.says("/inbox")
+        assert client.status == 401
         assert "This link has ended" in (await site.visitor().reads(link)).said
         assert (await site.visitor().reads("/inbox", Cookie=cookie)).status == 403
         assert not (await site.world.person("eve").whispers(f'/member link "{code}"')).ok

@@ -1,4 +1,4 @@
-"""With CONVENOR_FORGET, who has long been in no group is warned and then erased. Nobody else is."""
+"""Retention (CONVENOR_FORGET): people who have long been in no group are warned and then erased."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ async def host(story_url: str) -> AsyncIterator[Site]:
 
 
 async def left(site: Site) -> tuple[Actor, Actor]:
-    """Ana stays, and Ben has left."""
+    """Create a group that Ben joins and leaves, and return Ana and Ben."""
     ana, ben = await begun(site, ""), site.world.person("ben")
     for line in ("/join government", '/action add "Buy tea"', "/action done A-1", "/member leave sure:yes"):
         assert (await ben.says(line)).ok, line
@@ -40,9 +40,9 @@ async def test_who_has_left_is_warned_once_and_then_erased(host: Site) -> None:
     ana, _ = await left(host)
     world = host.world
     assert not (await world.passes(days=29)).told("ben")
-    heard = await world.passes(days=30)
-    assert [WARNING in text for text in heard.told("ben")] == [True]
-    assert not any(WARNING in text for text in heard.told("ana"))
+    reply = await world.passes(days=30)
+    assert [WARNING in text for text in reply.told("ben")] == [True]
+    assert not any(WARNING in text for text in reply.told("ana"))
     assert await is_known(world, "ben")
     await world.passes(days=2)
     assert not await is_known(world, "ben")
@@ -81,8 +81,8 @@ async def test_a_clock_that_leaps_erases_nobody(host: Site) -> None:
 
 async def removed_by_mail(host: Site) -> None:
     ana, kaja = await begun(host), host.visitor()
-    _, came = await invites(host, ana, f"Kaja Petersen <{KAJA}>, government")
-    await kaja.presses("Yes", await kaja.reads(link_in(came[KAJA])))
+    _, emails = await invites(host, ana, f"Kaja Petersen <{KAJA}>, government")
+    await kaja.presses("Yes", await kaja.reads(link_in(emails[KAJA])))
     assert (await ana.says('/member remove "Kaja Petersen" reason:"Moved on"')).ok
 
 
@@ -96,12 +96,12 @@ async def test_nobody_is_erased_before_the_e_mail_has_gone(host: Site) -> None:
     host.letters.refused.clear()
     host.letters.take()
     await world.passes(days=15)
-    (letter,) = host.letters.take()
-    assert (letter["Subject"], WARNING in text_of(letter)) == ("Your data will be erased", True)
+    (email,) = host.letters.take()
+    assert (email["Subject"], WARNING in text_of(email)) == ("Your data will be erased", True)
     browser = host.visitor()
     assert (
         "I keep your data"
-        in (await browser.presses("Keep my data", await browser.reads(link_in(letter)))).said
+        in (await browser.presses("Keep my data", await browser.reads(link_in(email)))).said
     )
     await world.passes(days=40)
     assert await is_known(world, "Kaja")
@@ -112,14 +112,14 @@ async def test_nobody_is_erased_before_the_e_mail_has_gone(host: Site) -> None:
 async def test_nobody_is_erased_while_no_e_mail_leaves(host: Site) -> None:
     await removed_by_mail(host)
     host.letters.away = True
-    for _ in range(70):  # In leaps: each day has hundreds of tries.
+    for _ in range(70):  # Jump a day at a time, to skip hundreds of retries.
         host.world.stage.clock.move(timedelta(days=1))
         await host.world.app.scheduler.run_pending()
     assert await is_known(host.world, "Kaja")
 
 
 async def test_a_warning_that_cannot_be_addressed_has_not_arrived(host: Site) -> None:
-    """The operator takes the mail server away while the warning waits."""
+    """The operator disables email while the warning is queued."""
     await removed_by_mail(host)
     host.letters.away = True
     for day in range(70):
@@ -138,7 +138,7 @@ async def test_a_guest_who_signed_a_letter_is_warned_too(host: Site) -> None:
     )
     await sends(host, "/harmattan/ask/poll.sign?poll=P-1", "Sign", KAJA, name="Kaja", whom="myself")
     await host.world.passes(days=58)
-    assert ["your signature goes" in text_of(letter) for letter in host.letters.take()] == [True]
+    assert ["your signature goes" in text_of(email) for email in host.letters.take()] == [True]
     assert await is_known(host.world, "Kaja")
     await host.world.passes(days=5)
     assert "Kaja" not in (await host.visitor().reads("/harmattan/P-1")).said
@@ -150,9 +150,9 @@ async def test_coordinators_are_told_of_those_who_cannot_be_warned(host: Site) -
     assert (await ana.says("/member import Noor Haddad, government")).ok
     for name in ("Kaja Petersen", "Noor Haddad"):
         assert (await ana.says(f'/member remove "{name}" reason:"Never came"')).ok
-    (told,) = (text for text in (await host.world.passes(days=59)).told("ana") if "I erase" in text)
-    assert "Kaja Petersen and Noor Haddad." in told
-    assert "ben" not in told, "he was warned himself"
+    (notice,) = (text for text in (await host.world.passes(days=59)).told("ana") if "I erase" in text)
+    assert "Kaja Petersen and Noor Haddad." in notice
+    assert "ben" not in notice, "he was warned himself"
     assert not host.letters.take()
     assert await is_known(host.world, "Noor")
     await host.world.passes(days=3)

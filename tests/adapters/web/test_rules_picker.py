@@ -1,4 +1,4 @@
-"""A form submits what it shows: the rules picker, its confirmation and its Undo."""
+"""The rules picker, its confirmation and its Undo button submit the values that they show."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ async def get_preset_in_force(site: Site) -> str:
 
 @pytest.mark.slow
 async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, browser: Browser) -> None:
-    """The group already has an open poll, which is older than each change."""
+    """The group already has an open poll, which predates every change."""
     hana = (await started(site)).hana
     async with browser.page() as page:
         for cookie in hana.http.cookie_jar:

@@ -1,4 +1,4 @@
-"""Nobody acts as another member: what each kind of session can do, tried by insiders."""
+"""The limits of each kind of session, tested against insiders who try to act as another member."""
 
 from __future__ import annotations
 
@@ -35,7 +35,10 @@ BALLOT_PATHS = ("/harmattan/{}", "/ask/poll.vote?poll={}")
 
 @dataclass
 class Group:
-    """Ana coordinates in a chat. Kaja is invited by email. Kofi has neither an address nor a chat. P-1 is secret."""
+    """A group with the secret poll P-1.
+
+    Ana coordinates in chat, Kaja is invited by email, and Kofi has neither an address nor a chat account.
+    """
 
     ana: Actor
     invitation: str
@@ -48,8 +51,8 @@ async def make_group(site: Site) -> Group:
     assert (await ana.says('/member import "Kofi, civil society"')).ok
     assert (await ana.says("/group set public:yes")).ok
     assert (await ana.says('/poll open "Dismiss the editor?" secret:yes closes:"in 20 days"')).ok
-    _, came = await invites(site, ana, f'"Kaja <{KAJA}>, civil society"')
-    return Group(ana, link_in(came[KAJA]))
+    _, emails = await invites(site, ana, f'"Kaja <{KAJA}>, civil society"')
+    return Group(ana, link_in(emails[KAJA]))
 
 
 async def request_link(site: Site, address: str) -> str:
@@ -60,20 +63,20 @@ async def request_link(site: Site, address: str) -> str:
 
 async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
     """Return the link and the code that the coordinator is given."""
-    made = await ana.says('/member link who:"Kofi"')
-    link, code = re.search(r"http\S+/in/\S+", made.text), re.search(r"phone: ([0-9A-Z-]+)", made.text)
-    assert link, made.text
+    reply = await ana.says('/member link who:"Kofi"')
+    link, code = re.search(r"http\S+/in/\S+", reply.text), re.search(r"phone: ([0-9A-Z-]+)", reply.text)
+    assert link, reply.text
     assert code
     return link[0], code[1]
 
 
 async def read_poll(browser: Visitor) -> str:
     """Return the poll's page, after checking that its form preselects nothing that the page does not say."""
-    said = (await execute(browser, "poll show", poll="P-1")).said
-    assert ("You voted" in (await browser.reads("/harmattan/P-1")).said) == ("You voted" in said)
+    text = (await execute(browser, "poll show", poll="P-1")).said
+    assert ("You voted" in (await browser.reads("/harmattan/P-1")).said) == ("You voted" in text)
     form = await browser.reads("/ask/poll.vote?poll=P-1")
-    assert "You voted" in said or " checked" not in form.text
-    return said
+    assert "You voted" in text or " checked" not in form.text
+    return text
 
 
 # Links from a coordinator
@@ -83,11 +86,11 @@ async def test_a_link_for_a_member_with_an_address_goes_only_to_that_address(sit
     group, kaja = await make_group(site), site.visitor()
     await kaja.presses("No", await kaja.reads(group.invitation))
     await letters(site)
-    made = await group.ana.says('/member link who:"Kaja"')
-    assert made.text == "A link is on its way to the email address of Kaja. Only they receive it."
-    (sent,) = (await letters(site)).values()
-    assert sent["To"] == KAJA
-    assert "You voted no." in await read_poll(await sign_in(site, link_in(sent)))
+    reply = await group.ana.says('/member link who:"Kaja"')
+    assert reply.text == "A link is on its way to the email address of Kaja. Only they receive it."
+    (email,) = (await letters(site)).values()
+    assert email["To"] == KAJA
+    assert "You voted no." in await read_poll(await sign_in(site, link_in(email)))
     assert "was sent a link today" in (await group.ana.says('/member link who:"Kaja"')).text
 
     assert "Only they can change" in (await group.ana.says(f'/member invite "Kaja" address:"{THIEF}"')).text
@@ -111,8 +114,8 @@ async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site:
     spy = site.visitor() if by_code else await sign_in(site, link)
     if by_code:
         await spy.presses("Open my inbox", await spy.reads("/in"), code=code)
-    said = await read_poll(spy)
-    assert ("Your secret vote is counted." in said, "You voted" in said) == (True, False)
+    text = await read_poll(spy)
+    assert ("Your secret vote is counted." in text, "You voted" in text) == (True, False)
     for choice in ("yes", "no", "-"):
         assert FINAL in (await execute(spy, "poll vote", poll="P-1", choice=choice)).said
     assert "If you have not voted, tell" in (await execute(spy, "poll vote", poll="P-1", choice="no")).said
@@ -132,8 +135,8 @@ async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site:
         assert DELEGATED in (await execute(spy, path, **values)).said, path
     inbox = await spy.reads("/inbox")
     assert "Use this address" not in inbox.text
-    action, sent = inbox.sends("Sign out everywhere")
-    assert DELEGATED in (await spy.sends(action, {**sent, "do": "mail", "mail": THIEF})).said
+    action, form_data = inbox.sends("Sign out everywhere")
+    assert DELEGATED in (await spy.sends(action, {**form_data, "do": "mail", "mail": THIEF})).said
     assert not site.letters.take()
 
 
@@ -241,17 +244,17 @@ async def take_over(site: Site, ana: Actor, way: str) -> Visitor:
     return await sign_in(site, await request_link(site, THIEF))
 
 
-@pytest.mark.parametrize("way", ["link", "address"])
+@pytest.mark.parametrize("method", ["link", "address"])
 @pytest.mark.parametrize("options", ["", 'parts:"Collect | Publish"'])
 async def test_a_coordinator_reads_no_named_vote_before_everybody_can(
-    site: Site, way: str, options: str
+    site: Site, method: str, options: str
 ) -> None:
     ana = (await make_group(site)).ana
     await accept(ana, f'/poll open "Publish?" closes:"in 9 days" {options}')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     await execute(kofi, "poll vote", poll="P-2", choice="no", reason="Zebras")
 
-    spy = await take_over(site, ana, way)
+    spy = await take_over(site, ana, method)
     assert WITHHELD in (await spy.reads("/harmattan/P-2")).said
     polls = ("P-2", "P-2.1") if options else ("P-2",)
     pages = [await spy.reads(path.format(poll)) for poll in polls for path in BALLOT_PATHS]
@@ -269,18 +272,18 @@ async def read_export(browser: Visitor) -> str:
     return " ".join([(await execute(browser, "privacy export", page=str(page))).said for page in (1, 2, 3)])
 
 
-@pytest.mark.parametrize("way", ["link", "address"])
-async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, way: str) -> None:
+@pytest.mark.parametrize("method", ["link", "address"])
+async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: str) -> None:
     ana = (await make_group(site)).ana
     for question in ("Publish?", "Translate?"):
         await accept(ana, f'/poll open "{question}" closes:"in 9 days"')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     for poll in ("P-2", "P-3"):
         await execute(kofi, "poll vote", poll=poll, choice="no", reason="Zebras")
-    holder = await take_over(site, ana, way)
+    holder = await take_over(site, ana, method)
     replaced = (await execute(holder, "poll vote", poll="P-3", choice="yes")).said
     assert not re.search(r"Zebras|\bno\b", replaced)
-    assert ("You voted yes." in (await holder.reads("/harmattan/P-3")).said) is (way == "address")
+    assert ("You voted yes." in (await holder.reads("/harmattan/P-3")).said) is (method == "address")
     await site.world.passes(days=10)
     assert "Kofi no: “Zebras”" in await read(ana, "/poll show P-2 part:votes")
     assert "Kofi yes" in await read(ana, "/poll show P-3 part:votes")
@@ -329,17 +332,21 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     forwarded = site.visitor()
     page = await forwarded.reads(group.invitation)
     assert ("Your secret vote is counted." in page.said, "You voted" in page.said) == (True, False)
-    action, sent = page.sends("Yes")
-    _, values = decode_payload(sent["press"])
+    action, form_data = page.sends("Yes")
+    _, values = decode_payload(form_data["press"])
     for path in ("poll show", "poll vote"):
         payload = encode_payload(path, (("group", "1"), ("poll", values["poll"])))
-        shown = await forwarded.sends(action, {**sent, "press": payload})
-        assert (shown.status, "You voted" in shown.said, " checked" in shown.text) == (200, False, False)
+        response = await forwarded.sends(action, {**form_data, "press": payload})
+        assert (response.status, "You voted" in response.said, " checked" in response.text) == (
+            200,
+            False,
+            False,
+        )
 
     created = await execute(kaja, "token add", name="Script", scope="write")
-    tool = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
-    assert "Your secret vote is counted." in (await tool.says("/poll show P-1"))["text"]
-    form = await tool.sends({"path": "poll vote", "values": {"poll": "P-1"}})
+    client = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
+    assert "Your secret vote is counted." in (await client.says("/poll show P-1"))["text"]
+    form = await client.sends({"path": "poll vote", "values": {"poll": "P-1"}})
     assert not any(form["window"]["send"]["values"].values())
 
 
@@ -359,12 +366,12 @@ async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is
     assert not site.letters.take()
 
     await execute(thief, "settings", messages="weekly")
-    assert [mail["To"] for mail in site.letters.take()] == [KAJA]
+    assert [email["To"] for email in site.letters.take()] == [KAJA]
     assert "You voted no." in await read_poll(thief)
 
 
 async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
-    """A coordinator runs every command that reads, before and after a member changes a secret vote."""
+    """A coordinator runs every read-only command before and after a member changes a secret vote."""
     ana, ben = (await make_group(site)).ana, site.world.person("ben")
     paths = [path for path, spec in site.world.app.engine.specs.items() if spec.command.read_only]
     lines = [
@@ -372,17 +379,17 @@ async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
         "/poll show P-1",
         "/member show @ben",
     ]
-    seen = []
+    outputs = []
     for choice in ("no", "yes"):
         assert (await ben.says(f"/vote P-1 {choice}")).ok
-        seen.append(
+        outputs.append(
             [
                 render_plain_reply(reply, reply.reader)
                 for line in lines
                 if isinstance(reply := await site.world.sends(ana.request(line)), Reply)
             ]
         )
-    assert seen[0] == seen[1]
+    assert outputs[0] == outputs[1]
 
 
 async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(site: Site) -> None:
@@ -422,7 +429,7 @@ async def test_the_previous_address_takes_the_account_back_whatever_the_thief_do
     for path, values in (("privacy erase", {"sure": "yes"}), ("member link", {})):
         assert "can still be reversed" in (await execute(thief, path, **values)).said
     created = await execute(thief, "token add", name="Spy")
-    tool = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
+    client = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
     await site.world.passes(days=6, hours=23)
     await site.visitor().reads(first)
     assert (await thief.reads("/inbox")).status == 200, "opening the link changes nothing"
@@ -431,8 +438,8 @@ async def test_the_previous_address_takes_the_account_back_whatever_the_thief_do
     for _double_click in range(2):
         assert "1 API token was revoked." in (await revert(site, first)).said
     assert (await thief.reads("/inbox")).status == 403
-    await tool.says("/inbox")
-    assert tool.status == 401
+    await client.says("/inbox")
+    assert client.status == 401
     assert (await revert(site, second)).status == 403
     kaja = await sign_in(site, link_in((await letters(site))[KAJA]))
     assert f'value="{KAJA}"' in (await kaja.reads("/inbox")).text
@@ -490,12 +497,12 @@ async def test_a_first_address_is_reported_to_the_members_chat(site: Site) -> No
 
 
 async def test_signing_out_everywhere_ends_tokens_and_links_for_strangers(site: Site) -> None:
-    """A link that confirms a public comment signs in to the account with that address."""
+    """A guest's confirmation link signs in to the account that has the same address."""
     group, stranger = await make_group(site), site.visitor()
     kaja = await sign_in(site, group.invitation)
     await letters(site, hours=49)
-    given = {"f-own_name": "Kaja", "f-own_mail": KAJA, "f-stakeholder": "civil society"}
-    await stranger.presses("Join", await stranger.reads("/harmattan/ask/member.join"), **given)
+    fields = {"f-own_name": "Kaja", "f-own_mail": KAJA, "f-stakeholder": "civil society"}
+    await stranger.presses("Join", await stranger.reads("/harmattan/ask/member.join"), **fields)
     link = link_in(site.letters.take()[-1])
     await execute(kaja, "token add", name="Script")
     assert (
@@ -510,14 +517,14 @@ async def test_signing_out_everywhere_ends_other_sessions_codes_and_calendars(si
     await accept(ana, "/group set public:yes")
     await site.world.passes(hours=49)
     await accept(ana, '/meet "8 december 14:00" link:https://call.example.org/tea')
-    for each in (browser, other):
-        await each.presses("Open my inbox", await each.reads("/in"), code=await code_of(ana))
+    for visitor in (browser, other):
+        await visitor.presses("Open my inbox", await visitor.reads("/in"), code=await code_of(ana))
     (calendar,) = set(re.findall(r'/harmattan\.ics\?for=[^"]+', (await browser.reads("/harmattan")).text))
     assert "call.example.org" in (await site.visitor().reads(calendar)).text
     code = await code_of(ana)
     await site.world.passes(seconds=5)
     await accept(ana, "/account signout sure:yes")
-    assert [(await each.reads("/inbox")).status for each in (browser, other)] == [403, 403]
+    assert [(await visitor.reads("/inbox")).status for visitor in (browser, other)] == [403, 403]
     assert "call.example.org" not in (await site.visitor().reads(calendar)).text
     assert not (await site.world.person("eve").whispers(f'/member link "{code}"')).ok
 
@@ -532,14 +539,14 @@ async def test_a_session_from_any_email_acts_as_coordinator(site: Site) -> None:
 async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(story_url: str) -> None:
     async with opened_office(story_url) as office:
         site, ana = office.site, await begun(office.site)
-        _, came = await invites(site, ana)
-        await office.replies(came[KAJA], "yes")
+        _, emails = await invites(site, ana)
+        await office.replies(emails[KAJA], "yes")
         assert (await office.answer())["Subject"] == "Counted: yes"
-        assert (await (await sign_in(site, link_in(came[KAJA]))).reads("/inbox")).status == 200
+        assert (await (await sign_in(site, link_in(emails[KAJA]))).reads("/inbox")).status == 200
 
-        hla = await sign_in(site, link_in(came[HLA]))
+        hla = await sign_in(site, link_in(emails[HLA]))
         await hla.presses("Sign out everywhere", await hla.reads("/inbox"))
-        await office.replies(came[HLA], "yes")
+        await office.replies(emails[HLA], "yes")
         assert "an email whose links have ended" in text_of(await office.answer())
         assert "Votes so far: 1 of 3" in (await ana.whispers("/poll P-1")).text
 
@@ -549,11 +556,13 @@ async def test_a_used_link_does_nothing_that_needs_a_facilitator(site: Site) -> 
     link = link_in((await invites(site, ana))[1][HLA])
     hla, forwarded = site.visitor(), site.visitor()
     await hla.presses("Yes", await hla.reads(link))
-    action, sent = (await forwarded.reads(link)).sends("No")
+    action, form_data = (await forwarded.reads(link)).sends("No")
     payload = encode_payload(
-        "poll draw", (("group", "1"), ("poll", decode_payload(sent["press"])[1]["poll"]))
+        "poll draw", (("group", "1"), ("poll", decode_payload(form_data["press"])[1]["poll"]))
     )
-    assert "This link was used already" in (await forwarded.sends(action, {**sent, "press": payload})).said
+    assert (
+        "This link was used already" in (await forwarded.sends(action, {**form_data, "press": payload})).said
+    )
 
 
 # Merging accounts
@@ -562,7 +571,7 @@ async def test_a_used_link_does_nothing_that_needs_a_facilitator(site: Site) -> 
 async def test_nobody_merges_with_a_newcomer_who_has_not_named_their_address(site: Site) -> None:
     """The coordinator has invited her own mailbox under the newcomer's name."""
     ana, newcomer = await begun(site), site.world.person("Hla")
-    _, came = await invites(site, ana, f'"Hla <{THIEF}>, government | Eve <eve@example.org>, government"')
+    _, emails = await invites(site, ana, f'"Hla <{THIEF}>, government | Eve <eve@example.org>, government"')
     assert "Is that you?" in (await newcomer.says("/join government")).text
     wrong = await newcomer.says(f'/member same "{HLA}"')
     assert not await letters(site)
@@ -572,7 +581,7 @@ async def test_nobody_merges_with_a_newcomer_who_has_not_named_their_address(sit
     assert (await newcomer.says(f'/member same "{THIEF}"')).text == wrong.text
     eve = await sign_in(site, await request_link(site, "eve@example.org"))
     assert "This link is too old" in (await execute(eve, "member same", was="4")).said
-    forwarded = await sign_in(site, link_in(came[THIEF]))
+    forwarded = await sign_in(site, link_in(emails[THIEF]))
     assert NEEDS_SIGN_IN in (await execute(forwarded, "member same", was="4")).said
     assert "You are one person" in (await execute(spy, "member same", was="4")).said
 

@@ -1,4 +1,4 @@
-"""Pages and letters have a question in the language of who reads them."""
+"""Translated questions on web pages and in emails."""
 
 from __future__ import annotations
 
@@ -20,23 +20,23 @@ async def test_pages_and_letters_have_a_question_in_the_language_of_the_reader(s
     await site.world.passes(days=3)
     assert (await ana.says('/poll "Where do we meet?" Geneva, Nairobi, Lima "in 5 days"')).ok
     for language, (question, answers) in TEXTS.items():
-        heard = await ana.says(f'/poll P-1 translate {language} "{question}" options:"{answers}"')
-        assert heard.ok, heard.text
-    for locale, question, answer in (
+        reply = await ana.says(f'/poll P-1 translate {language} "{question}" options:"{answers}"')
+        assert reply.ok, reply.text
+    for locale, question, option in (
         ("en", "Where do we meet?", "Geneva"),
         ("fr-CA", "Où nous réunissons-nous ?", "Genève"),
         ("de-AT", "Wo treffen wir uns?", "Genf"),
     ):
         page = await site.visitor().reads("/tea/P-1", **{"Accept-Language": locale})
         assert f"<h1>{question}</h1>" in page.text
-        assert f"<p>{answer}<br>" in page.text
+        assert f"<p>{option}<br>" in page.text
         assert "Where do we meet? Geneva, Nairobi" in page.said, "the first text, which counts"
 
-    _, came = await invites(site, ana, LEILA)
-    (letter,) = came.values()
-    assert "أين نجتمع؟" in text_of(letter)
+    _, emails = await invites(site, ana, LEILA)
+    (email,) = emails.values()
+    assert "أين نجتمع؟" in text_of(email)
     leila = site.visitor()
-    page = await leila.reads(link_in(letter))
+    page = await leila.reads(link_in(email))
     assert '<html lang="ar" dir="rtl">' in page.text
     assert "صوتك: جنيف" in (await leila.presses("جنيف", page)).said
     await ana.says('/poll "Shall we go on?" "in 5 days"')

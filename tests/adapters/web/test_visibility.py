@@ -1,4 +1,4 @@
-"""A stranger walks through all that a group shows, and finds nothing that was promised to stay inside."""
+"""A crawl of everything that a public group exposes, checking that nothing private leaks."""
 
 from __future__ import annotations
 
@@ -15,8 +15,9 @@ from bot.rendering.plain_text import list_buttons, render_plain_reply
 from tests.support.harness import World
 
 BEFORE, ALONE, ABSENT = "Zebrafish", "Lighthouse keepers", "gil"
-"""Stands in all that was written before the group was public; a stakeholder group of one person, who votes no; and
-somebody who is excused from a meeting."""
+"""A word in everything written before the group became public, a stakeholder group whose only member votes no,
+and a member who sends apologies for a meeting.
+"""
 _STORY = f"""
 ana: /group create "Clocks" rules:balanced zone:Accra
 ana: /group set stakeholders:"government|{ALONE}"
@@ -48,7 +49,7 @@ ana: /meeting take end
 ana: /meet "in 1 hour"
 +1
 """
-"""`+24`: so many hours pass, and then the stranger walks. In the end the first minutes are approved."""
+"""`+24` advances the clock by 24 hours and then crawls. The last step approves the first minutes."""
 _LEAK = re.compile(
     rf"{BEFORE}|Excused|\b{ABSENT}\b|(?:majority|against|no)\b[^.<]{{0,20}}\b{ALONE}|\byes\W{{1,6}}3\b",
     re.IGNORECASE,
@@ -57,81 +58,87 @@ _LISTS = ("", "/decisions", "/polls", "/meetings", "/actions")
 
 
 async def walk(world: World) -> dict[str, str]:
-    """All that somebody finds who follows each link, guesses ids, searches, and takes each page as a file, too."""
+    """Return every page and export that is reachable by following links, guessing ids and searching."""
     pages = Pages(world.app.engine, "https://forum.example.org")
-    to_read = [f"/clocks{each}" for each in (*_LISTS, "/P-1", "/A-1", "/M-1", "/O-1", "/record")]
-    to_read += ["/clocks/polls?search=first", "/clocks/decisions?search=clock"]
-    found = dict[str, str]()
-    while to_read:
-        address = to_read.pop()
-        if address in found or "/ask/" in address or not address.startswith("/clocks"):
+    queue = [f"/clocks{suffix}" for suffix in (*_LISTS, "/P-1", "/A-1", "/M-1", "/O-1", "/record")]
+    queue += ["/clocks/polls?search=first", "/clocks/decisions?search=clock"]
+    bodies = dict[str, str]()
+    while queue:
+        address = queue.pop()
+        if address in bodies or "/ask/" in address or not address.startswith("/clocks"):
             continue
         path, _, query = address.partition("?")
-        sent = await pages.answer(HttpRequest("GET", path, dict(parse_qsl(query)), {}, b""))
-        found[address] = sent.body.decode()
-        to_read += re.findall(r'href="([^"#]+)', found[address])
-        if "." not in path and sent.status == 200:
-            to_read += [f"{path}.{kind}" for kind in ("atom", "csv", "json", "html", "ics")]
-    return found
+        response = await pages.answer(HttpRequest("GET", path, dict(parse_qsl(query)), {}, b""))
+        bodies[address] = response.body.decode()
+        queue += re.findall(r'href="([^"#]+)', bodies[address])
+        if "." not in path and response.status == 200:
+            queue += [f"{path}.{kind}" for kind in ("atom", "csv", "json", "html", "ics")]
+    return bodies
 
 
 async def press_all(world: World, stranger: AccountRef) -> AsyncIterator[tuple[str, str]]:
-    """The same for somebody with an account, in private: each command that reads, and each button that it shows."""
+    """Yield the output of every public read-only command and its buttons, as a non-member sees it."""
     engine = world.app.engine
-    reading = {
+    read_only_paths = {
         path
         for path, spec in engine.specs.items()
         if spec.command.read_only and spec.command.permission is Permission.ANYONE
     }
     ids = (("poll", "P-1"), ("poll", "P-2"), ("action", "A-1"), ("meeting", "M-2"), ("objection", "O-1"))
-    to_press = set[tuple[str, tuple[tuple[str, str], ...]]]()
-    to_press |= {(path, (("group", "1"),)) for path in reading if "group" in engine.specs[path].by_name}
-    to_press |= {(f"{kind} show", (("group", "1"), (kind, short))) for kind, short in ids}
-    pressed = set[object]()
-    while to_press:
-        path, values = press = to_press.pop()
-        pressed.add(press)
-        for door in (RequestSource.PRESS, RequestSource.FORM):
-            request = Request("", stranger, ChannelRef.private(stranger), door, path=path, given=dict(values))
-            answer = await engine.handle(request)
-            if isinstance(answer, Reply):
-                yield f"{door} {path} {values}", render_plain_reply(answer, answer.reader)
-                to_press |= {
-                    (each.path, each.values) for each in list_buttons(answer.blocks) if each.path in reading
-                } - pressed
+    queue = set[tuple[str, tuple[tuple[str, str], ...]]]()
+    queue |= {(path, (("group", "1"),)) for path in read_only_paths if "group" in engine.specs[path].by_name}
+    queue |= {(f"{kind} show", (("group", "1"), (kind, short_id))) for kind, short_id in ids}
+    visited = set[object]()
+    while queue:
+        path, values = click = queue.pop()
+        visited.add(click)
+        for source in (RequestSource.PRESS, RequestSource.FORM):
+            request = Request(
+                "", stranger, ChannelRef.private(stranger), source, path=path, given=dict(values)
+            )
+            reply = await engine.handle(request)
+            if isinstance(reply, Reply):
+                yield f"{source} {path} {values}", render_plain_reply(reply, reply.reader)
+                queue |= {
+                    (button.path, button.values)
+                    for button in list_buttons(reply.blocks)
+                    if button.path in read_only_paths
+                } - visited
 
 
 async def test_nothing_from_inside_is_public(world: World) -> None:
-    faults, walked, known = list[str](), dict[str, str](), set[str]()
+    problems, outputs, ever_listed = list[str](), dict[str, str](), set[str]()
     for line in filter(None, _STORY.splitlines()):
         if not line.startswith("+"):
             name, _, text = line.partition(": ")
-            heard = await world.person(name).says(text)
-            assert heard.ok, f"{line}\n{heard.text}"
+            reply = await world.person(name).says(text)
+            assert reply.ok, f"{line}\n{reply.text}"
             continue
         await world.passes(hours=int(line))
-        walked = await walk(world)
-        lists = "".join(walked[f"/clocks{each}"] for each in _LISTS)
+        outputs = await walk(world)
+        lists = "".join(outputs[f"/clocks{key}"] for key in _LISTS)
         listed = {*re.findall(r'href="(/clocks/[PDM]-[0-9]+)"', lists)}
-        faults += [f"{line} {address} is in no list any more" for address in known - listed]
-        known |= listed
+        problems += [f"{line} {address} is in no list any more" for address in ever_listed - listed]
+        ever_listed |= listed
         for platform in ("web", "slack"):
-            walked |= {
-                f"{platform} {each}": text
-                async for each, text in press_all(world, AccountRef(platform, "", "zoe"))
+            outputs |= {
+                f"{platform} {key}": text
+                async for key, text in press_all(world, AccountRef(platform, "", "zoe"))
             }
-        faults += [
-            f"{line} {where}: {leak[0]}" for where, text in walked.items() if (leak := _LEAK.search(text))
+        problems += [
+            f"{line} {location}: {leak[0]}"
+            for location, text in outputs.items()
+            if (leak := _LEAK.search(text))
         ]
-    assert not faults, "\n".join(faults)
+    assert not problems, "\n".join(problems)
 
-    minutes = walked["/clocks/M-2"]
+    minutes = outputs["/clocks/M-2"]
     assert "Approved " in minutes
     assert "Move the clock?" in minutes
     assert "Something from before the group was public" in minutes
-    own = (await world.person("ana").says("/meeting show M-2")).text
-    assert f"{BEFORE} first?" in own
-    assert f"Excused: {ABSENT}." in own
+    member_view = (await world.person("ana").says("/meeting show M-2")).text
+    assert f"{BEFORE} first?" in member_view
+    assert f"Excused: {ABSENT}." in member_view
 
 
 async def test_nobody_types_our_brackets_into_a_page_or_file(world: World) -> None:
@@ -140,6 +147,6 @@ async def test_nobody_types_our_brackets_into_a_page_or_file(world: World) -> No
     assert (await ana.says("/group set public:yes address:clocks")).ok
     await world.passes(hours=49)
     pages = await walk(world)
-    del pages["/clocks/record.json"]  # It has the facts as they were typed, and no mark of ours.
+    del pages["/clocks/record.json"]  # The audit log holds raw input and contains no markers.
     assert "Clocks [official] [official]" in pages["/clocks"]
     assert not [address for address, text in pages.items() if re.search("[⟦〘]official", text)]

@@ -1,4 +1,4 @@
-"""Webhooks reach a receiver on this machine: signed, tried again, and nowhere else."""
+"""Webhook delivery to a loopback receiver: events, signatures, retries and SSRF protection."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 
 
 def test_the_signature_is_that_of_standard_webhooks() -> None:
-    """The example of the specification, which the tests of its own libraries have, too."""
+    """The example comes from the specification, and its reference libraries test it too."""
     signed = signature(SECRET, "msg_p5jXN8AQM9LWM0D4loKWxJek", 1614265330, b'{"test": 2432232314}')
     assert signed == "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
 
@@ -45,12 +45,12 @@ async def test_a_decision_falls_is_carried_out_and_is_replaced(allowing: Site, r
         secret, headers["webhook-id"], int(headers["webhook-timestamp"]), body
     )
     assert b"own reasons" not in body
-    (made,) = receiver.take()
-    assert (made["type"], made["data"]["adopted"]) == ("decision.made", True)
+    (event,) = receiver.take()
+    assert (event["type"], event["data"]["adopted"]) == ("decision.made", True)
     feed = (await allowing.visitor().reads("/tea/decisions.atom")).text
     for name in ("id", "title", "updated", "summary"):
-        assert f"<{name}>{made['data'][name]}</{name}>" in feed
-    assert f'href="{made["data"]["link"]}"' in feed
+        assert f"<{name}>{event['data'][name]}</{name}>" in feed
+    assert f'href="{event["data"]["link"]}"' in feed
 
     for line in (
         '/decision review D-2 "in 30 days"',
@@ -60,14 +60,14 @@ async def test_a_decision_falls_is_carried_out_and_is_replaced(allowing: Site, r
         assert (await ana.says(line)).ok
     await decides(people, "Black tea?", "P-3")
     assert (await ana.says("/decision supersede D-2 D-3")).ok
-    assert [(each["type"], each["data"]["decision"]) for each in receiver.take()] == [
+    assert [(item["type"], item["data"]["decision"]) for item in receiver.take()] == [
         ("decision.changed", "D-2"),
         ("decision.carried_out", "D-2"),
         ("decision.made", "D-3"),
         ("decision.changed", "D-2"),
     ]
-    told = [added.post(), *[(await ben.says(line)).text for line in ("/webhook", "/record show")]]
-    assert not any("s3cret" in text or secret in text for text in told)
+    texts = [added.post(), *[(await ben.says(line)).text for line in ("/webhook", "/record show")]]
+    assert not any("s3cret" in text or secret in text for text in texts)
     assert (await ana.says("/webhook remove 127.0.0.1")).ok
     await ana.says("/decision status D-3 done")
     assert not receiver.came
@@ -97,8 +97,8 @@ async def test_many_parts_are_one_event(allowing: Site, receiver: Receiver) -> N
     await allowing.world.passes(days=8)
     for line in ('/decision status D-1 "done = 1, 2"', "/decision status D-1.3 done"):
         assert (await ana.says(line)).ok
-    made, changed, done = receiver.take()
-    assert (made["type"], made["data"]["link"], done["type"]) == (
+    created, changed, implemented = receiver.take()
+    assert (created["type"], created["data"]["link"], implemented["type"]) == (
         "decision.made",
         None,
         "decision.carried_out",
@@ -115,7 +115,7 @@ async def test_an_action_and_undo_change_a_decision_too(allowing: Site, receiver
     assert receiver.take()[-1]["data"]["progress"] == "under-way"
     await ana.says("/decision status D-1 done")
     await ana.presses("Undo")
-    assert [each["data"]["progress"] for each in receiver.take()] == ["done", "under-way"]
+    assert [event["data"]["progress"] for event in receiver.take()] == ["done", "under-way"]
 
 
 async def test_a_receiver_that_fails_gets_the_same_id_for_days_and_coordinators_hear_of_it(
@@ -139,7 +139,7 @@ async def test_a_receiver_that_fails_gets_the_same_id_for_days_and_coordinators_
     assert len(receiver.take()) == 13
     assert "keeps failing" not in (await ana.says("/inbox")).text
     assert (await ana.says("/webhook test 1")).ok
-    assert [each["type"] for each in receiver.take()] == ["webhook.test"]
+    assert [event["type"] for event in receiver.take()] == ["webhook.test"]
     assert "s3cret" not in caplog.text
     assert "whsec_" not in caplog.text
 

@@ -1,4 +1,4 @@
-"""`convenor` as those meet it who run it: instant help, one sentence for each trouble, a quiet end."""
+"""The `convenor` program: fast help, one-line errors and clean exits."""
 
 from __future__ import annotations
 
@@ -26,19 +26,19 @@ from tests.support.program import ROOT, WORDS, convenor, environment, piped, sta
 HEAVY = {"sqlalchemy", "sqlmodel", "pydantic", "prompt_toolkit", "alembic", "asyncio", "babel", "apscheduler"}
 TEA = "ana: /group create Tea\nana: /member join government\n"
 
-# What is always there
+# Help and version
 
 
 def test_help_is_instant_since_nothing_heavy_is_loaded(tmp_path: Path) -> None:
-    words = [WORDS[0], "-X", "importtime", *WORDS[1:], "--help"]
-    done = subprocess.run(
-        words, cwd=tmp_path, env=environment(tmp_path), capture_output=True, text=True, check=True
+    args = [WORDS[0], "-X", "importtime", *WORDS[1:], "--help"]
+    result = subprocess.run(
+        args, cwd=tmp_path, env=environment(tmp_path), capture_output=True, text=True, check=True
     )
-    loaded = {line.rpartition("|")[2].strip().partition(".")[0] for line in done.stderr.splitlines()}
+    loaded = {line.rpartition("|")[2].strip().partition(".")[0] for line in result.stderr.splitlines()}
     assert "argparse" in loaded
     assert not loaded & HEAVY
     for command in ("run", "console", "play", "demo", "check", "migrate", "backup"):
-        assert re.search(rf"^ +{command} ", done.stdout, re.MULTILINE)
+        assert re.search(rf"^ +{command} ", result.stdout, re.MULTILINE)
 
 
 def test_the_version_is_that_of_the_project(tmp_path: Path) -> None:
@@ -47,7 +47,7 @@ def test_the_version_is_that_of_the_project(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "code", "said"),
+    ("args", "code", "message"),
     [
         (["pla"], 2, "Did you mean: convenor play"),
         (["chekc"], 2, "Did you mean: convenor check"),
@@ -57,17 +57,17 @@ def test_the_version_is_that_of_the_project(tmp_path: Path) -> None:
         (["console", "--as", "two words"], 2, "--as ana"),
     ],
 )
-def test_a_wrong_call_is_told_in_one_line(words: list[str], code: int, said: str, tmp_path: Path) -> None:
-    done = convenor(*words, folder=tmp_path)
-    assert (done.returncode, done.stdout) == (code, "")
-    assert said in done.stderr
-    assert len(done.stderr.splitlines()) == 1
+def test_a_wrong_call_is_told_in_one_line(args: list[str], code: int, message: str, tmp_path: Path) -> None:
+    result = convenor(*args, folder=tmp_path)
+    assert (result.returncode, result.stdout) == (code, "")
+    assert message in result.stderr
+    assert len(result.stderr.splitlines()) == 1
 
 
 def test_alone_it_says_what_there_is(tmp_path: Path) -> None:
-    done = convenor(folder=tmp_path)
-    assert done.returncode == 0
-    assert done.stdout.startswith("usage: convenor")
+    result = convenor(folder=tmp_path)
+    assert result.returncode == 0
+    assert result.stdout.startswith("usage: convenor")
 
 
 # Configuration
@@ -78,19 +78,19 @@ def test_all_faults_of_a_configuration_are_told_together(tmp_path: Path) -> None
         'databse_url = "sqlite:///x.db"\n[discord]\npublic_key = "short"\n'
     )
     (tmp_path / ".env").write_text("CONVENOR_WEB_PORT=80000\n")
-    done = convenor("console", folder=tmp_path, SLACK_BOT_TOKEN="two words")
-    assert done.returncode == 1
-    assert [line.split(" ")[2].rstrip(":") for line in done.stderr.splitlines()] == [
+    result = convenor("console", folder=tmp_path, SLACK_BOT_TOKEN="two words")
+    assert result.returncode == 1
+    assert [line.split(" ")[2].rstrip(":") for line in result.stderr.splitlines()] == [
         "databse_url",
         "CONVENOR_WEB_PORT",
         "SLACK_BOT_TOKEN",
         "DISCORD_PUBLIC_KEY",
     ]
-    assert "two words" not in done.stderr
+    assert "two words" not in result.stderr
     assert not (tmp_path / "convenor.db").exists()
 
 
-# Databases that cannot be used
+# Unusable databases
 
 
 def text_file(path: Path) -> None:
@@ -126,7 +126,7 @@ def made(path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("spoil", "said"),
+    ("corrupt", "message"),
     [
         (text_file, "damaged"),
         (torn, "damaged"),
@@ -136,15 +136,15 @@ def made(path: Path) -> None:
     ],
 )
 def test_a_database_that_cannot_be_used_is_told_and_left_alone(
-    spoil: Callable[[Path], None], said: str, tmp_path: Path
+    corrupt: Callable[[Path], None], message: str, tmp_path: Path
 ) -> None:
     path = tmp_path / "spoilt.db"
-    spoil(path)
+    corrupt(path)
     (tmp_path / "a.play").write_text(TEA)
     before = path.read_bytes()
-    for words in (["console"], ["migrate"], ["play", "a.play"]):
-        done = convenor(*words, "--database", f"sqlite:///{path}", folder=tmp_path)
-        told(done, said)
+    for args in (["console"], ["migrate"], ["play", "a.play"]):
+        result = convenor(*args, "--database", f"sqlite:///{path}", folder=tmp_path)
+        told(result, message)
     assert path.read_bytes() == before
     checked = convenor("check", "--database", f"sqlite:///{path}", folder=tmp_path)
     assert checked.returncode == 1
@@ -153,9 +153,9 @@ def test_a_database_that_cannot_be_used_is_told_and_left_alone(
 
 
 def test_migrate_makes_a_database_where_there_is_none(tmp_path: Path) -> None:
-    done = convenor("migrate", folder=tmp_path)
-    assert (done.returncode, done.stderr) == (0, "")
-    assert "Its tables are made" in done.stdout
+    result = convenor("migrate", folder=tmp_path)
+    assert (result.returncode, result.stderr) == (0, "")
+    assert "Its tables are made" in result.stdout
     assert Database(f"sqlite:///{tmp_path / 'convenor.db'}").version() == head_version()
 
 
@@ -164,15 +164,15 @@ def test_a_locked_database_is_told(tmp_path: Path) -> None:
     def run(command: str) -> None:
         with closing(sqlite3.connect(tmp_path / f"{command}.db")) as other:
             other.execute("BEGIN EXCLUSIVE")
-            done = convenor(command, "--database", f"sqlite:///{command}.db", folder=tmp_path)
-        told(done, "locked by another program")
+            result = convenor(command, "--database", f"sqlite:///{command}.db", folder=tmp_path)
+        told(result, "locked by another program")
 
     commands = ("console", "migrate")
     databases = [Database(f"sqlite:///{tmp_path / command}.db") for command in commands]
     upgrade(databases[0], "0028")
     shutil.copy(tmp_path / "console.db", tmp_path / "migrate.db")
-    with ThreadPoolExecutor() as both:  # Each waits for the other program as long as it can.
-        assert len(list(both.map(run, commands))) == len(commands)
+    with ThreadPoolExecutor() as executor:  # Each command waits for the lock until it times out.
+        assert len(list(executor.map(run, commands))) == len(commands)
     assert [database.version() for database in databases] == ["0028", "0028"]
 
 
@@ -183,29 +183,29 @@ def test_a_read_only_database_is_told(tmp_path: Path) -> None:
     made(path)
     path.chmod(0o444)
     folder.chmod(0o555)
-    done = convenor("console", "--database", f"sqlite:///{path}", folder=tmp_path, **{NOT_ALMIGHTY: "1"})
+    result = convenor("console", "--database", f"sqlite:///{path}", folder=tmp_path, **{NOT_ALMIGHTY: "1"})
     folder.chmod(0o755)
-    told(done, "write permission")
+    told(result, "write permission")
 
 
 def test_a_folder_that_is_not_there_is_told(tmp_path: Path) -> None:
-    here = ("--database", "sqlite:///nowhere/convenor.db")
-    told(convenor("console", *here, folder=tmp_path), "nowhere for the database does not exist")
-    assert "does not exist" in convenor("check", *here, folder=tmp_path).stdout
+    options = ("--database", "sqlite:///nowhere/convenor.db")
+    told(convenor("console", *options, folder=tmp_path), "nowhere for the database does not exist")
+    assert "does not exist" in convenor("check", *options, folder=tmp_path).stdout
 
 
 def test_a_server_that_does_not_answer_is_told(tmp_path: Path) -> None:
-    here = ("--database", "postgresql://nobody:hush@127.0.0.1:1/convenor")
+    options = ("--database", "postgresql://nobody:hush@127.0.0.1:1/convenor")
     for command in ("console", "migrate"):
-        done = convenor(command, *here, folder=tmp_path)
-        told(done, "PostgreSQL server cannot be reached")
-        assert "hush" not in done.stderr
+        result = convenor(command, *options, folder=tmp_path)
+        told(result, "PostgreSQL server cannot be reached")
+        assert "hush" not in result.stderr
 
 
-def told(done: subprocess.CompletedProcess[str], said: str) -> None:
-    """The trouble stands on stderr in one line, and it is no traceback."""
+def told(done: subprocess.CompletedProcess[str], message: str) -> None:
+    """Assert that the program failed with a single line on stderr that contains `message`."""
     assert done.returncode == 1, (done.stdout, done.stderr)
-    assert said in done.stderr
+    assert message in done.stderr
     assert len(done.stderr.splitlines()) == 1, done.stderr
 
 
@@ -213,47 +213,49 @@ def told(done: subprocess.CompletedProcess[str], said: str) -> None:
 
 
 def test_check_finds_a_new_installation_well(tmp_path: Path) -> None:
-    done = convenor("check", folder=tmp_path)
-    assert (done.returncode, done.stderr) == (0, "")
-    assert all(line.startswith("ok     ") for line in done.stdout.splitlines())
-    for about in ("configuration", "platforms", "disk", "database", "clock", "zones", "languages"):
-        assert f"ok     {about}: " in done.stdout
+    result = convenor("check", folder=tmp_path)
+    assert (result.returncode, result.stderr) == (0, "")
+    assert all(line.startswith("ok     ") for line in result.stdout.splitlines())
+    for topic in ("configuration", "platforms", "disk", "database", "clock", "zones", "languages"):
+        assert f"ok     {topic}: " in result.stdout
     assert not (tmp_path / "convenor.db").exists()
 
 
 def test_half_a_platform_is_told_and_not_taken_for_none(tmp_path: Path) -> None:
-    half = {"SLACK_APP_TOKEN": "xapp-1"}
-    checked = convenor("check", folder=tmp_path, **half)
+    incomplete = {"SLACK_APP_TOKEN": "xapp-1"}
+    checked = convenor("check", folder=tmp_path, **incomplete)
     assert checked.returncode == 1
     assert "SLACK_BOT_TOKEN is not, so Slack is not served" in checked.stdout
-    told(convenor("run", folder=tmp_path, **half), "Set SLACK_BOT_TOKEN, or remove SLACK_APP_TOKEN.")
+    told(convenor("run", folder=tmp_path, **incomplete), "Set SLACK_BOT_TOKEN, or remove SLACK_APP_TOKEN.")
 
 
 def test_check_tells_a_record_that_was_changed_and_a_clock_that_is_behind(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(TEA)
     url = f"sqlite:///{tmp_path / 'convenor.db'}"
     assert convenor("play", "--database", url, "a.play", folder=tmp_path).returncode == 0
-    fine = convenor("check", folder=tmp_path)
-    assert fine.returncode == 0
+    intact = convenor("check", folder=tmp_path)
+    assert intact.returncode == 0
     assert re.search(
-        "^ok     records: [0-9]+ entries of 1 group, complete and unchanged$", fine.stdout, re.MULTILINE
+        "^ok     records: [0-9]+ entries of 1 group, complete and unchanged$", intact.stdout, re.MULTILINE
     )
     with closing(sqlite3.connect(tmp_path / "convenor.db")) as connection:
         connection.executescript("""
-            UPDATE entry SET body = replace(body, 'Tea', 'Pea') WHERE seq = 1;
-            UPDATE "group" SET last_at = '2999-01-01 00:00:00.000000';
+            UPDATE audit_entry SET body = replace(body, 'Tea', 'Pea') WHERE seq = 1;
+            UPDATE "group" SET last_entry_at = '2999-01-01 00:00:00.000000';
         """)
-    done = convenor("check", folder=tmp_path)
-    assert done.returncode == 1
+    result = convenor("check", folder=tmp_path)
+    assert result.returncode == 1
     assert re.search(
-        r"^wrong  record of “Tea”: entry 1 is missing or was changed\n       ", done.stdout, re.MULTILINE
+        r"^wrong  record of “Tea”: entry 1 is missing or was changed\n       ", result.stdout, re.MULTILINE
     )
-    assert re.search(r"^wrong  clock: the last entry was written at 2999-01-01", done.stdout, re.MULTILINE)
+    assert re.search(r"^wrong  clock: the last entry was written at 2999-01-01", result.stdout, re.MULTILINE)
 
 
 def test_check_shows_a_few_of_many_that_are_alike_and_counts_the_rest() -> None:
-    lost = [CheckResult(f"#{number}", "it is no longer there", "Choose another.") for number in range(1000)]
-    lines = list(check.report([CheckResult("disk", "there is room"), *lost]))
+    problems = [
+        CheckResult(f"#{number}", "it is no longer there", "Choose another.") for number in range(1000)
+    ]
+    lines = list(check.report([CheckResult("disk", "there is room"), *problems]))
     assert len(lines) == 1 + check.SHOWN + 1
     assert lines[-1] == ("wrong  995 more like this: Choose another.", False)
 
@@ -262,23 +264,25 @@ def test_check_tells_rows_that_refer_to_nothing(tmp_path: Path) -> None:
     made(tmp_path / "convenor.db")
     with closing(sqlite3.connect(tmp_path / "convenor.db")) as connection:
         connection.executescript(
-            "INSERT INTO home (channel, name, group_id, since) VALUES ('x', '', 9, '2026-12-01')"
+            "INSERT INTO channel (address, name, group_id, added_at) VALUES ('x', '', 9, '2026-12-01')"
         )
-    done = convenor("check", folder=tmp_path)
-    assert "wrong  contents: 1 rows refer to nothing" in done.stdout
+    result = convenor("check", folder=tmp_path)
+    assert "wrong  contents: 1 rows refer to nothing" in result.stdout
 
 
-# How it ends
+# Exiting
 
 
-@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
-def test_a_signal_ends_it_quietly_and_the_database_is_free(number: signal.Signals, tmp_path: Path) -> None:
+@pytest.mark.parametrize("signal_number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
+def test_a_signal_ends_it_quietly_and_the_database_is_free(
+    signal_number: signal.Signals, tmp_path: Path
+) -> None:
     with piped("console", "--as", "ana", folder=tmp_path) as running:
         running.stdin.write("/group create Tea\n")
         assert any("Tea is ready" in line for line in running.stdout)
         told(convenor("console", folder=tmp_path), "Another Convenor is running")
-        running.process.send_signal(number)
-        assert running.process.finish(60) == 128 + number
+        running.process.send_signal(signal_number)
+        assert running.process.finish(60) == 128 + signal_number
         assert running.stderr.read() == ""
     after = convenor("console", "--as", "ana", folder=tmp_path, typed="/group show\n")
     assert (after.returncode, after.stderr) == (0, "")
@@ -310,10 +314,10 @@ def test_who_stops_reading_hears_no_complaint(tmp_path: Path) -> None:
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no /dev/full here")
 def test_a_full_disk_under_the_output_is_told(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(TEA)
-    said = tmp_path / "said"
-    with Path("/dev/full").open("wb") as full, said.open("wb") as err:
+    stderr_path = tmp_path / "said"
+    with Path("/dev/full").open("wb") as full, stderr_path.open("wb") as err:
         assert started(["play", "a.play"], tmp_path, environment(tmp_path), out=full, err=err).finish(60) == 1
-    assert said.read_text() == "convenor: The output cannot be written: No space left on device.\n"
+    assert stderr_path.read_text() == "convenor: The output cannot be written: No space left on device.\n"
 
 
 def test_a_backup_is_a_database_to_start_on(tmp_path: Path) -> None:
@@ -322,8 +326,8 @@ def test_a_backup_is_a_database_to_start_on(tmp_path: Path) -> None:
     assert (
         convenor("play", "--database", "sqlite:///convenor.db", "tea.play", folder=tmp_path).returncode == 0
     )
-    done = convenor("backup", "copy.db", folder=tmp_path)
-    assert "checked, with 1 group." in done.stdout
+    result = convenor("backup", "copy.db", folder=tmp_path)
+    assert "checked, with 1 group." in result.stdout
     assert (
         "entries of 1 group" in convenor("check", "--database", "sqlite:///copy.db", folder=tmp_path).stdout
     )

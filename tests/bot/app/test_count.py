@@ -1,4 +1,4 @@
-"""`convenor count` and `convenor draw`, as programs and people call them."""
+"""The `convenor count` and `convenor draw` commands."""
 
 from __future__ import annotations
 
@@ -41,8 +41,8 @@ class Done:
 
     @property
     def data(self) -> dict[str, Any]:
-        found: dict[str, Any] = json.loads(self.out)
-        return found
+        data: dict[str, Any] = json.loads(self.out)
+        return data
 
 
 Calls = Callable[..., Done]
@@ -50,20 +50,20 @@ Calls = Callable[..., Done]
 
 @pytest.fixture
 def convenor(capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Calls:
-    """`convenor("count", "file.blt", "--rule", "irv")` in a folder with `file.blt`."""
+    """A function that runs a subcommand in a directory that contains `file.blt`."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
     (tmp_path / "file.blt").write_text(BALLOTS, encoding="utf-8")
     parser = ArgumentParser(prog="convenor")
     commands = parser.add_subparsers(dest="command", required=True)
-    for name, about in count.COMMANDS.items():
-        count.add_arguments(name, commands.add_parser(name, help=about, allow_abbrev=False))
+    for name, description in count.COMMANDS.items():
+        count.add_arguments(name, commands.add_parser(name, help=description, allow_abbrev=False))
 
-    def call(*words: str) -> Done:
+    def call(*args: str) -> Done:
         try:
-            code = count.run(parser.parse_args(words))
-        except SystemExit as left:
-            code = int(str(left.code))
+            code = count.run(parser.parse_args(args))
+        except SystemExit as error:
+            code = int(str(error.code))
         captured = capsys.readouterr()
         return Done(code, captured.out, captured.err)
 
@@ -75,19 +75,19 @@ def test_the_help_names_every_rule() -> None:
 
 
 def test_a_count_for_people(convenor: Calls) -> None:
-    done = convenor("count", "file.blt", "--rule", "scottish-stv")
-    assert (done.code, done.err) == (0, "")
+    result = convenor("count", "file.blt", "--rule", "scottish-stv")
+    assert (result.code, result.err) == (0, "")
     for part in ("Secretariat 2027", "Withdrawn: Ben", "Round 1: first preferences", "Quota", "Elected"):
-        assert part in done.out
-    assert max(map(display_width, done.out.splitlines())) <= 78
+        assert part in result.out
+    assert max(map(display_width, result.out.splitlines())) <= 78
 
 
 def test_a_count_for_programs(convenor: Calls) -> None:
-    done = convenor("count", "file.blt", "--rule", "meek-stv", "--json")
-    assert done.data["rule"] == "meek-stv"
-    assert done.data["winners"] == ["Ana", "Dia"]
-    assert done.data["seats"] == 2
-    assert done.data["rounds"][0]["votes"] == {"Ana": 5, "Cas": "1.5", "Dia": "3.5"}
+    result = convenor("count", "file.blt", "--rule", "meek-stv", "--json")
+    assert result.data["rule"] == "meek-stv"
+    assert result.data["winners"] == ["Ana", "Dia"]
+    assert result.data["seats"] == 2
+    assert result.data["rounds"][0]["votes"] == {"Ana": 5, "Cas": "1.5", "Dia": "3.5"}
 
 
 def test_what_is_said_on_the_line_goes_first(convenor: Calls) -> None:
@@ -98,22 +98,22 @@ def test_what_is_said_on_the_line_goes_first(convenor: Calls) -> None:
 def test_the_terms_of_debian(convenor: Calls) -> None:
     Path("gr.txt").write_text("V: 12\n" * 6 + "V: 21\n" * 2, encoding="utf-8")
 
-    def counted(*words: str) -> list[object]:
-        winners: list[object] = convenor("count", "gr.txt", "--rule", "debian", "--json", *words).data[
+    def count_winners(*args: str) -> list[object]:
+        winners: list[object] = convenor("count", "gr.txt", "--rule", "debian", "--json", *args).data[
             "winners"
         ]
         return winners
 
-    assert counted() == [1]
-    assert counted("--majority", "1=3") == [1]
-    assert counted("--majority", "1=3:1") == [1]
-    assert counted("--majority", "1=4:1") == [2]
-    assert counted("--quorum", "6") == [1]
-    assert counted("--quorum", "7") == [2]
-    assert counted("--voters", "16") == [1]
-    assert counted("--voters", "17") == [2]
-    assert counted("--default", "1") == [1]
-    for words in (
+    assert count_winners() == [1]
+    assert count_winners("--majority", "1=3") == [1]
+    assert count_winners("--majority", "1=3:1") == [1]
+    assert count_winners("--majority", "1=4:1") == [2]
+    assert count_winners("--quorum", "6") == [1]
+    assert count_winners("--quorum", "7") == [2]
+    assert count_winners("--voters", "16") == [1]
+    assert count_winners("--voters", "17") == [2]
+    assert count_winners("--default", "1") == [1]
+    for args in (
         ("--majority", "1=3/2"),
         ("--majority", "1=1:2"),
         ("--majority", "1=3:0"),
@@ -125,9 +125,9 @@ def test_the_terms_of_debian(convenor: Calls) -> None:
         ("--voters", "-4"),
         ("--seats", "2"),
     ):
-        done = convenor("count", "gr.txt", "--rule", "debian", *words)
-        assert done.code == 2, words
-        assert done.err
+        result = convenor("count", "gr.txt", "--rule", "debian", *args)
+        assert result.code == 2, args
+        assert result.err
 
 
 def test_the_motion_of_the_council(convenor: Calls) -> None:
@@ -139,14 +139,14 @@ def test_the_motion_of_the_council(convenor: Calls) -> None:
     assert "Not carried." in convenor("count", "motion.json", "--rule", "gnso-council").out
     pdp = convenor("count", "motion.json", "--rule", "gnso-council", "--motion", "initiate-pdp")
     assert "Carried." in pdp.out
-    odd = convenor("count", "motion.json", "--rule", "gnso-council", "--motion", "pdp")
-    assert (odd.code, "initiate-pdp" in odd.err) == (2, True)
+    unknown = convenor("count", "motion.json", "--rule", "gnso-council", "--motion", "pdp")
+    assert (unknown.code, "initiate-pdp" in unknown.err) == (2, True)
 
 
 def test_a_tie_is_named_and_a_draw_breaks_it(convenor: Calls) -> None:
     Path("tie.blt").write_text("2 1\n3 1 0\n3 2 0\n0\n", encoding="utf-8")
-    open_ = convenor("count", "tie.blt", "--rule", "irv", "--json").data
-    assert (open_["winners"], open_["tied"]) == ([], [1, 2])
+    unresolved = convenor("count", "tie.blt", "--rule", "irv", "--json").data
+    assert (unresolved["winners"], unresolved["tied"]) == ([], [1, 2])
     drawn = convenor("count", "tie.blt", "--rule", "irv", "--json", "--source", "9319", "--source", "7").data
     assert drawn["tied"] == []
     first = convenor("draw", "--pool-size", "2", "--source", "9319", "--source", "7", "--pick", "1", "--json")
@@ -156,12 +156,12 @@ def test_a_tie_is_named_and_a_draw_breaks_it(convenor: Calls) -> None:
 def test_unranked_options(convenor: Calls) -> None:
     path = PUBLISHED / "debian-2006.txt"
     last = convenor("count", str(path), "--rule", "debian", "--json").data
-    apart = convenor("count", str(path), "--rule", "debian", "--json", "--unranked", "no-opinion").data
-    assert (last["winners"], apart["winners"]) == (["D"], ["C"])
+    no_opinion = convenor("count", str(path), "--rule", "debian", "--json", "--unranked", "no-opinion").data
+    assert (last["winners"], no_opinion["winners"]) == (["D"], ["C"])
 
 
 @pytest.mark.parametrize(
-    ("content", "why"),
+    ("content", "message"),
     [
         (b"3 1\n1 1 2 0\n1 2 2 0\n0\n", "line 3"),
         (b"3 1\n3/2 1 0\n0\n", "line 2"),
@@ -170,16 +170,16 @@ def test_unranked_options(convenor: Calls) -> None:
         (b"", "no ballot file"),
     ],
 )
-def test_what_cannot_be_counted_is_refused(convenor: Calls, content: bytes, why: str) -> None:
+def test_what_cannot_be_counted_is_refused(convenor: Calls, content: bytes, message: str) -> None:
     Path("bad").write_bytes(content)
-    done = convenor("count", "bad", "--rule", "schulze")
-    assert (done.code, done.out) == (2, "")
-    assert done.err.startswith("convenor count: ")
-    assert why in done.err
+    result = convenor("count", "bad", "--rule", "schulze")
+    assert (result.code, result.out) == (2, "")
+    assert result.err.startswith("convenor count: ")
+    assert message in result.err
 
 
 @pytest.mark.parametrize(
-    "words",
+    "args",
     [
         ("count", "no-such-file", "--rule", "irv"),
         ("count", ".", "--rule", "irv"),
@@ -196,10 +196,10 @@ def test_what_cannot_be_counted_is_refused(convenor: Calls, content: bytes, why:
         ("draw", "--pool-size", "5", "--source", "1", "--pick", "3/2"),
     ],
 )
-def test_calls_that_make_no_sense(convenor: Calls, words: tuple[str, ...]) -> None:
-    done = convenor(*words)
-    assert (done.code, done.out) == (2, "")
-    assert done.err
+def test_calls_that_make_no_sense(convenor: Calls, args: tuple[str, ...]) -> None:
+    result = convenor(*args)
+    assert (result.code, result.out) == (2, "")
+    assert result.err
 
 
 def test_ballots_from_a_pipe(convenor: Calls, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -218,13 +218,13 @@ def test_published_draws(convenor: Calls) -> None:
         if names := case.get("names"):
             Path("pool.txt").write_text("\n".join(names) + "\n", encoding="utf-8")
             pool = ("--pool", "pool.txt")
-        done = convenor("draw", *pool, *sources, "--pick", picks, "--json").data
-        assert done["key"] == case["key"]
+        result = convenor("draw", *pool, *sources, "--pick", picks, "--json").data
+        assert result["key"] == case["key"]
         assert [
-            (pick["index"], pick["md5"], pick["divisor"], pick["selected"]) for pick in done["picks"]
+            (pick["index"], pick["md5"], pick["divisor"], pick["selected"]) for pick in result["picks"]
         ] == [(row["index"], row["md5"], row["div"], row["selected"]) for row in case["rows"]]
         if names:
-            assert [pick["name"] for pick in done["picks"][:10]] == case["first10_names"]
+            assert [pick["name"] for pick in result["picks"][:10]] == case["first10_names"]
             shown = convenor("draw", *pool, *sources, "--pick", "10").out
             assert "1     17      Lee" in shown
             assert "at least 22 bits of chance" in shown

@@ -35,9 +35,9 @@ def test_it_lists_and_filters_the_log(tmp_path: Path) -> None:
     )
 
     def run(*options: str) -> list[str]:
-        ran = convenor("deliveries", "--database", url, *options, folder=tmp_path)
-        assert (ran.returncode, ran.stderr) == (0, "")
-        return ran.stdout.splitlines()
+        result = convenor("deliveries", "--database", url, *options, folder=tmp_path)
+        assert (result.returncode, result.stderr) == (0, "")
+        return result.stdout.splitlines()
 
     assert run("--since", SINCE, "--person", "BEN") == [
         "TIME (UTC)        STATE    KIND       ITEM  PERSON  GROUP  REASON",
@@ -60,8 +60,10 @@ def test_it_lists_and_filters_the_log(tmp_path: Path) -> None:
     [(("--since", "yesterday"), 2, "use an age such as 12h or 2d"), ((), 1, "There is no database at")],
 )
 def test_it_says_what_is_wrong(tmp_path: Path, options: tuple[str, ...], code: int, message: str) -> None:
-    ran = convenor("deliveries", "--database", f"sqlite:///{tmp_path / 'none.db'}", *options, folder=tmp_path)
-    assert (ran.returncode, message in ran.stderr) == (code, True)
+    result = convenor(
+        "deliveries", "--database", f"sqlite:///{tmp_path / 'none.db'}", *options, folder=tmp_path
+    )
+    assert (result.returncode, message in result.stderr) == (code, True)
 
 
 def test_the_guide_explains_every_state_and_reason() -> None:

@@ -1,4 +1,4 @@
-"""`convenor export`: the calendar of a group in a file, as another program reads it."""
+"""The `convenor export` command, which writes a group's calendar as an iCalendar file."""
 
 from __future__ import annotations
 
@@ -20,29 +20,29 @@ ana: /poll withdraw P-2 "Too early"
 
 
 @pytest.fixture(scope="module")
-def talked(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def seeded_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("talked")
     assert all(step["ok"] for step in played(TALK, folder, "--database", "sqlite:///tea.db"))
     return folder
 
 
 @pytest.fixture
-def database(talked: Path, tmp_path: Path) -> str:
-    shutil.copytree(talked, tmp_path, dirs_exist_ok=True)
+def database(seeded_folder: Path, tmp_path: Path) -> str:
+    shutil.copytree(seeded_folder, tmp_path, dirs_exist_ok=True)
     return f"sqlite:///{tmp_path / 'tea.db'}"
 
 
 def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, database: str) -> None:
-    done = convenor("export", "tea wg", "--out", "tea.ICS", "--database", database, folder=tmp_path)
-    assert done.returncode == 0, done.stderr
-    assert done.stdout == "The calendar of Tea WG is in tea.ICS, with 2 dates.\n"
+    result = convenor("export", "tea wg", "--out", "tea.ICS", "--database", database, folder=tmp_path)
+    assert result.returncode == 0, result.stderr
+    assert result.stdout == "The calendar of Tea WG is in tea.ICS, with 2 dates.\n"
     calendar = Calendar.from_ical((tmp_path / "tea.ICS").read_bytes())
     adopted, withdrawn = calendar.walk("VEVENT")
     assert adopted["SUMMARY"] == "P-1 closes: Adopt the draft?"
     assert adopted.decoded("DTSTART") == datetime(2026, 12, 8, 9, 0, tzinfo=UTC)  # 12:00 in Nairobi
     assert (adopted["STATUS"], adopted["SEQUENCE"]) == ("CONFIRMED", 0)
     assert (withdrawn["STATUS"], withdrawn["SEQUENCE"]) == ("CANCELLED", 1)
-    # Later it is the same thing under the same name, with a higher number.
+    # A changed event keeps its UID and gets a higher sequence number.
     played('+1d\nana: /poll extend P-1 2026-12-09T12:00 "Holidays"\n', tmp_path, "--database", database)
     assert (
         convenor("export", "Tea WG", "--out", "b.ics", "--database", database, folder=tmp_path).returncode
@@ -56,7 +56,7 @@ def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, data
 
 
 @pytest.mark.parametrize(
-    ("words", "code", "said"),
+    ("args", "code", "said"),
     [
         (["Tea WG", "--out", "tea.json"], 2, "ends in .ics"),
         (["Tea WG", "--out", "tea"], 2, "ends in .ics"),
@@ -67,38 +67,38 @@ def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, data
     ],
 )
 def test_what_cannot_be_exported_is_told_in_one_line(
-    tmp_path: Path, database: str, words: list[str], code: int, said: str
+    tmp_path: Path, database: str, args: list[str], code: int, said: str
 ) -> None:
-    done = convenor("export", *words, "--database", database, folder=tmp_path)
-    assert (done.returncode, done.stdout) == (code, "")
-    assert said in done.stderr
-    assert done.stderr.count("\n") == 1
+    result = convenor("export", *args, "--database", database, folder=tmp_path)
+    assert (result.returncode, result.stdout) == (code, "")
+    assert said in result.stderr
+    assert result.stderr.count("\n") == 1
 
 
 def test_a_closed_group_does_not_stand_in_the_way_and_a_key_says_which(tmp_path: Path, database: str) -> None:
-    def said(code: int, name: str) -> str:
-        done = convenor("export", name, "--out", "c.ics", "--database", database, folder=tmp_path)
-        assert done.returncode == code, done.stderr
-        return done.stdout + done.stderr
+    def export(code: int, name: str) -> str:
+        result = convenor("export", name, "--out", "c.ics", "--database", database, folder=tmp_path)
+        assert result.returncode == code, result.stderr
+        return result.stdout + result.stderr
 
-    def begin_and_end(channel: str) -> None:
+    def create_and_close(channel: str) -> None:
         close = f'ana #{channel}: /group close "Done." sure:yes'
         played(f"ana #{channel}: /group create Coffee\n{close}\n", tmp_path, "--database", database)
 
-    begin_and_end("one")
+    create_and_close("one")
     played("ana #two: /group create Coffee\n", tmp_path, "--database", database)
-    assert "with 0 dates" in said(0, "coffee")
+    assert "with 0 dates" in export(0, "coffee")
     played('ana #two: /group close "Done." sure:yes\n', tmp_path, "--database", database)
-    several = said(1, "coffee")
-    assert "Several groups are called" in several
-    key = several.strip(".\n").rpartition(" ")[2]
-    assert "with 0 dates" in said(0, key)
+    ambiguous = export(1, "coffee")
+    assert "Several groups are called" in ambiguous
+    key = ambiguous.strip(".\n").rpartition(" ")[2]
+    assert "with 0 dates" in export(0, key)
 
 
 def test_a_database_that_is_not_there_is_not_made(tmp_path: Path) -> None:
-    done = convenor(
+    result = convenor(
         "export", "Tea", "--out", "t.ics", "--database", f"sqlite:///{tmp_path / 'x.db'}", folder=tmp_path
     )
-    assert done.returncode == 1
-    assert "There is no database" in done.stderr
+    assert result.returncode == 1
+    assert "There is no database" in result.stderr
     assert list(tmp_path.iterdir()) == []

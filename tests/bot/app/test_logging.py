@@ -1,4 +1,4 @@
-"""A line that repeats does not fill the disk."""
+"""Rate limiting of repeated log lines."""
 
 from __future__ import annotations
 
@@ -8,24 +8,24 @@ from bot.app.process import seldom
 
 
 def test_the_same_line_is_written_five_times_a_minute_and_then_counted() -> None:
-    through, written = seldom(), list[str]()
+    log_filter, written = seldom(), list[str]()
     for second in range(90):
         for text in ("no room for %s", "all is well for %s"):
             if text.startswith("all") and second % 20:
                 continue
             record = logging.LogRecord("web", logging.WARNING, "", 0, text, ("you",), None)
             record.created = float(second)
-            if through(record):
+            if log_filter(record):
                 written.append(record.getMessage())
-    often = [line for line in written if line.startswith("no room")]
-    assert often[:5] == ["no room for you"] * 5
-    assert often[5] == "no room for you (55 more like this before)"
-    assert len(often) == 10
+    repeated = [line for line in written if line.startswith("no room")]
+    assert repeated[:5] == ["no room for you"] * 5
+    assert repeated[5] == "no room for you (55 more like this before)"
+    assert len(repeated) == 10
     assert sum(line.startswith("all is well") for line in written) == 5
 
 
 def test_delivery_lines_are_never_left_out() -> None:
-    through = seldom()
+    log_filter = seldom()
     for name in ("bot.jobs.runner", "storage.account.delivery_log"):
         records = (logging.LogRecord(name, logging.INFO, "", 0, "it ran", (), None) for _ in range(100))
-        assert all(map(through, records))
+        assert all(map(log_filter, records))

@@ -1,4 +1,4 @@
-"""What operators hear: an alert when something stays broken, and numbers for Prometheus."""
+"""Operator alerts and Prometheus metrics."""
 
 from __future__ import annotations
 
@@ -16,55 +16,55 @@ async def test_who_runs_us_is_told_of_what_stays_broken_once(post: Post) -> None
     async def send(text: str) -> None:
         alerts.append(text)
 
-    watch = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
+    monitor = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
     post.gateway.fails(refused(permanent=True), channel="kitchen")
     await post.says("odd", channel="kitchen")
     await post.after(0)
     post.gateway.down = away()
     await post.says("ready")
-    for minutes, told in (
+    for minutes, expected in (
         (5, []),
         (6, ["Console takes no messages since", "could not be posted: 1."]),
         (60, []),
     ):
         await post.after(60 * minutes)
-        await watch.look()
-        assert len(alerts) == bool(told)
-        assert all(words in alerts[0] for words in told)
+        await monitor.look()
+        assert len(alerts) == bool(expected)
+        assert all(words in alerts[0] for words in expected)
         alerts.clear()
     post.gateway.down = None
     await post.after(600)
-    await watch.look()
+    await monitor.look()
     assert alerts == ["Convenor:\nConsole takes messages again."]
 
 
 async def test_what_cannot_be_told_is_told_next_time(post: Post) -> None:
-    tries: list[str] = []
+    attempts: list[str] = []
 
     async def send(text: str) -> None:
-        tries.append(text)
-        if len(tries) == 1:
+        attempts.append(text)
+        if len(attempts) == 1:
             raise OSError
 
-    watch = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
+    monitor = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
     post.gateway.down = away()
     await post.says("ready")
     await post.after(660)
     for _ in range(3):
-        await watch.look()
-    assert len(tries) == 2
+        await monitor.look()
+    assert len(attempts) == 2
 
 
 async def test_numbers_for_prometheus(post: Post) -> None:
-    watch = Monitor(post.room.engine, post.clock, frozenset({"console"}), None, set_aside=lambda: 2)
+    monitor = Monitor(post.room.engine, post.clock, frozenset({"console"}), None, set_aside=lambda: 2)
     post.gateway.down = away()
     await post.says("ready")
     await post.after(0)
     post.clock.move(timedelta(minutes=1))
-    shown = (await watch.metrics(HttpRequest("GET", "/metrics", {}, {}, b""))).body.decode()
-    assert 'convenor_messages{state="waiting"} 1.0' in shown
-    assert 'convenor_messages{state="parked"} 0.0' in shown
-    assert 'convenor_platform_closed{platform="console"} 1.0' in shown
-    assert "convenor_oldest_timer_seconds 0.0" in shown
-    assert "convenor_mails_set_aside_total 2.0" in shown
-    assert "process_resident_memory_bytes" in shown
+    metrics = (await monitor.metrics(HttpRequest("GET", "/metrics", {}, {}, b""))).body.decode()
+    assert 'convenor_messages{state="waiting"} 1.0' in metrics
+    assert 'convenor_messages{state="parked"} 0.0' in metrics
+    assert 'convenor_platform_closed{platform="console"} 1.0' in metrics
+    assert "convenor_oldest_timer_seconds 0.0" in metrics
+    assert "convenor_mails_set_aside_total 2.0" in metrics
+    assert "process_resident_memory_bytes" in metrics

@@ -1,4 +1,4 @@
-"""What people type for a moment, and what we understand."""
+"""Tests for parsing dates, times and time zones."""
 
 import time
 from collections.abc import Callable
@@ -23,7 +23,7 @@ from bot.dates import (
 )
 from bot.dates.durations import parse_minutes
 from bot.dates.keywords import get_keywords
-from bot.dates.timezones import get_timezone
+from bot.dates.timezones import CITIES, get_timezone
 from bot.i18n.catalog import cities_in
 from bot.i18n.input_words import read_in, reading_in
 from tests.support.strategies import CHARACTERS
@@ -45,7 +45,7 @@ def read(
 
 
 def shown(reading: DateCandidate) -> str:
-    """The moment as clocks show it in the zone in which it was meant."""
+    """Format a candidate in the time zone that it was interpreted in."""
     assert reading.at.tzinfo is UTC
     return reading.at.astimezone(get_timezone(reading.zone)).strftime("%a %Y-%m-%d %H:%M")
 
@@ -58,7 +58,7 @@ def utc(text: str) -> datetime:
     return datetime.fromisoformat(text).replace(tzinfo=UTC)
 
 
-# -------------------- what is understood
+# Accepted phrases
 
 FROM_NOW = {
     "now": "Sat 2026-11-21 09:00",
@@ -296,9 +296,9 @@ AS_PEOPLE_WRITE = {
 )
 @pytest.mark.parametrize("language", ["en", "fr"])
 def test_phrases_in_either_language(text: str, expected: str, language: str) -> None:
-    reading = read(text, language=language)
-    assert shown(reading) == expected
-    assert reading.zone == BERLIN
+    candidate = read(text, language=language)
+    assert shown(candidate) == expected
+    assert candidate.zone == BERLIN
 
 
 @each_row(
@@ -331,8 +331,8 @@ def test_phrases_in_either_language(text: str, expected: str, language: str) -> 
     ],
 )
 def test_a_zone_may_follow(text: str, expected: str, zone: str) -> None:
-    reading = read(text)
-    assert (shown(reading), reading.zone) == (expected, zone)
+    candidate = read(text)
+    assert (shown(candidate), candidate.zone) == (expected, zone)
 
 
 def test_today_is_the_day_in_the_zone() -> None:
@@ -362,7 +362,7 @@ def test_a_month_later_is_never_the_month_after() -> None:
     )
 
 
-# -------------------- what it is for
+# Day boundaries
 
 
 @pytest.mark.parametrize(
@@ -421,20 +421,20 @@ def test_in_a_text_only_what_is_surely_a_moment_is_one(text: str) -> None:
 
 @pytest.mark.parametrize("table", TABLES, ids=lambda table: table.stem)
 def test_98_of_100_dates_are_understood_and_none_is_taken_for_another(table: Path) -> None:
-    """`python -m tests.tools.score_dates FILE` shows which are not. Of languages that we do not read, none is mistaken."""
+    """Run `python -m tests.tools.score_dates FILE` to list the failures."""
     counts, failures = measure(rows(table))
     assert not any(count["wrong"] for count in counts.values()), "\n".join(failures)
     for language, count in counts.items():
-        if " " not in language:  # Not a kind of phrases: "en date".
-            least = 0.98 if language in ("en", "fr") else 0.9
-            assert count["right"] >= least * count["rows"], "\n".join(failures)
+        if " " not in language:  # Skip the totals by kind, such as "en date".
+            min_share = 0.98 if language in ("en", "fr") else 0.9
+            assert count["right"] >= min_share * count["rows"], "\n".join(failures)
 
 
-# -------------------- when the clocks jump
+# Daylight saving changes
 
 
 @pytest.mark.parametrize(
-    ("wall", "zone", "instant"),
+    ("local", "zone", "instant"),
     [
         ("2027-03-28T01:59", "Europe/Paris", "2027-03-28T00:59"),
         ("2027-03-28T02:00", "Europe/Paris", "2027-03-28T01:00"),
@@ -445,21 +445,21 @@ def test_98_of_100_dates_are_understood_and_none_is_taken_for_another(table: Pat
         ("2027-03-14T02:30", "America/New_York", "2027-03-14T07:00"),
         ("2027-11-07T01:30", "America/New_York", "2027-11-07T05:30"),
         ("2027-10-03T02:10", "Australia/Lord_Howe", "2027-10-02T15:30"),  # half an hour
-        ("2011-12-30T12:00", "Pacific/Apia", "2011-12-30T10:00"),  # a whole day that never was
+        ("2011-12-30T12:00", "Pacific/Apia", "2011-12-30T10:00"),  # a skipped day
         ("2027-03-28T02:30", "+01:00", "2027-03-28T01:30"),
         ("2027-03-28T02:30", "-05:30", "2027-03-28T08:00"),
         ("2027-03-28T02:30", "UTC", "2027-03-28T02:30"),
     ],
 )
-def test_wall_time_becomes_an_instant(wall: str, zone: str, instant: str) -> None:
-    assert local_to_utc(datetime.fromisoformat(wall), zone) == utc(instant)
-    assert local_to_utc(datetime.fromisoformat(wall).replace(fold=1), zone) == utc(instant)
+def test_wall_time_becomes_an_instant(local: str, zone: str, instant: str) -> None:
+    assert local_to_utc(datetime.fromisoformat(local), zone) == utc(instant)
+    assert local_to_utc(datetime.fromisoformat(local).replace(fold=1), zone) == utc(instant)
 
 
 @pytest.mark.parametrize(
     ("now", "zone", "text", "instant"),
     [
-        # Days keep the wall clock, hours elapse.
+        # Days keep the local time, and hours are elapsed time.
         ("2027-03-27T08:00", "Europe/Paris", "in 1 day", "2027-03-28T07:00"),
         ("2027-03-27T08:00", "Europe/Paris", "in 24 hours", "2027-03-28T08:00"),
         ("2027-03-27T08:00", "Europe/Paris", "in 1 day 2 hours", "2027-03-28T09:00"),
@@ -476,7 +476,7 @@ def test_wall_time_becomes_an_instant(wall: str, zone: str, instant: str) -> Non
         ("2027-01-01T12:00", "UTC", "2027-03-28 02:30 Paris", "2027-03-28T01:00"),
         ("2027-01-01T12:00", "UTC", "2027-10-31 02:30 Paris", "2027-10-31T01:30"),
         ("2027-01-01T12:00", "UTC", "2027-10-31 02:30 +01:00", "2027-10-31T01:30"),
-        # In the second 02:30 of the night, nothing is no time at all.
+        # During the repeated 02:30, an offset counts from that occurrence.
         ("2027-10-31T01:30", "Europe/Paris", "in 0 days", "2027-10-31T01:30"),
         ("2027-10-31T01:30", "Europe/Paris", "in 10 min", "2027-10-31T01:40"),
     ],
@@ -485,7 +485,7 @@ def test_across_a_change_of_the_clocks(now: str, zone: str, text: str, instant: 
     assert parse_datetime(text, now=utc(now), zone=zone).at == utc(instant)
 
 
-# -------------------- what is refused
+# Rejected and ambiguous phrases
 
 
 REFUSED = """
@@ -509,9 +509,9 @@ HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, 
 
 @each_row("text", each(REFUSED) + BLANK + CONTROLS + HUGE)
 def test_what_is_no_moment_is_unreadable(text: str) -> None:
-    with pytest.raises(DateParseError) as refused:
+    with pytest.raises(DateParseError) as raised:
         read(text)
-    assert refused.value.text == (text if len(text) <= 100 else text[:99] + "…")
+    assert raised.value.text == (text if len(text) <= 100 else text[:99] + "…")
 
 
 @each_row(
@@ -547,32 +547,32 @@ def test_what_is_no_moment_is_unreadable(text: str) -> None:
     ],
 )
 def test_what_may_mean_two_things_says_which(text: str, spellings: list[str]) -> None:
-    with pytest.raises(AmbiguousDateError) as refused:
+    with pytest.raises(AmbiguousDateError) as raised:
         read(text)
-    assert refused.value.text == text
-    assert [spelling for spelling, _ in refused.value.readings] == spellings
-    for spelling, reading in refused.value.readings:
-        assert read(spelling) == reading
+    assert raised.value.text == text
+    assert [spelling for spelling, _ in raised.value.readings] == spellings
+    for spelling, candidate in raised.value.readings:
+        assert read(spelling) == candidate
 
 
 def test_a_bare_h_is_a_length_or_an_hour() -> None:
     assert shown(read("2h")) == "Sat 2026-11-21 11:00"
     assert shown(read("48h", language="fr")) == "Mon 2026-11-23 09:00"
-    with pytest.raises(AmbiguousDateError) as refused:
+    with pytest.raises(AmbiguousDateError) as raised:
         read("10h", language="fr")
-    assert [spelling for spelling, _ in refused.value.readings] == ["in 10 h", "2026-11-21 10:00"]
+    assert [spelling for spelling, _ in raised.value.readings] == ["in 10 h", "2026-11-21 10:00"]
 
 
 def test_faults_of_the_caller_are_no_faults_of_the_text() -> None:
     with pytest.raises(TypeError):
-        parse_datetime("tomorrow", now=datetime(2026, 11, 21), zone="UTC")  # noqa: DTZ001 - what is tested
+        parse_datetime("tomorrow", now=datetime(2026, 11, 21), zone="UTC")  # noqa: DTZ001 - naive on purpose
     with pytest.raises(KeyError):
         parse_datetime("tomorrow", now=NOW, zone="Europe/Atlantis")
 
 
 def test_nothing_takes_long() -> None:
     read("friday 15:00 Paris")
-    nasty = [
+    fragments = [
         "z",
         "paris",
         "1d",
@@ -588,19 +588,19 @@ def test_nothing_takes_long() -> None:
         "15:00z",
         "'",
     ]
-    begin = time.process_time()
-    for piece in nasty:
+    started = time.process_time()
+    for fragment in fragments:
         for text in (
-            piece * (100 // len(piece)),
-            (piece + " ") * (100 // (len(piece) + 1)),
-            piece * 1_000_000,
+            fragment * (100 // len(fragment)),
+            (fragment + " ") * (100 // (len(fragment) + 1)),
+            fragment * 1_000_000,
         ):
             with pytest.raises(ValueError):
                 read(text)
-    assert time.process_time() - begin < 2
+    assert time.process_time() - started < 2
 
 
-# -------------------- zones
+# Time zones
 
 
 ZONE_NAMES = {
@@ -633,35 +633,42 @@ def test_zones_by_their_names(name: str, zone: str | None) -> None:
     assert known_zone(name) == zone
     if zone:
         assert known_zone(zone) == zone
-        assert local_to_utc(datetime(2026, 12, 1), zone).tzinfo is UTC  # noqa: DTZ001 - a wall time
+        assert local_to_utc(datetime(2026, 12, 1), zone).tzinfo is UTC  # noqa: DTZ001 - a naive local time
 
 
-def in_language(language: str, read: Callable[[str], T], typed: str) -> T:
-    def reads() -> T:
+def in_language(language: str, read: Callable[[str], T], phrase: str) -> T:
+    def call() -> T:
         read_in(language)
-        return read(typed)
+        return read(phrase)
 
-    return copy_context().run(reads)
+    return copy_context().run(call)
 
 
 def test_cities_without_blanks_are_known_though_a_part_is_a_word_of_the_grammar() -> None:
-    shown = {city: zone for zone, city in cities_in("zh").items() if zone.startswith(("Asia/", "Europe/"))}
-    assert shown["上海"] == "Asia/Shanghai"
-    assert {city: in_language("zh", known_zone, city) for city in shown} == shown
+    cities = {city: zone for zone, city in cities_in("zh").items() if zone.startswith(("Asia/", "Europe/"))}
+    assert cities["上海"] == "Asia/Shanghai"
+    assert {city: in_language("zh", known_zone, city) for city in cities} == cities
     assert in_language("zh", known_zone, "北京") == "Asia/Shanghai"
 
 
 @pytest.mark.parametrize(
-    ("language", "typed"),
+    ("language", "phrase"),
     [("en", "half an hour"), ("zh", "半小时"), ("zh", "30分钟"), ("es", "media hora"), ("ru", "полчаса")],
 )
-def test_how_long_something_lasts(language: str, typed: str) -> None:
-    assert in_language(language, parse_minutes, typed) == 30
+def test_how_long_something_lasts(language: str, phrase: str) -> None:
+    assert in_language(language, parse_minutes, phrase) == 30
 
 
-@pytest.mark.parametrize("typed", ["friday", "morning", "3pm", "3 months", "1 hour longer", "soon", ""])
-def test_what_is_no_length(typed: str) -> None:
-    assert parse_minutes(typed) is None
+@pytest.mark.parametrize("phrase", ["friday", "morning", "3pm", "3 months", "1 hour longer", "soon", ""])
+def test_what_is_no_length(phrase: str) -> None:
+    assert parse_minutes(phrase) is None
+
+
+def test_malformed_chinese_numeral_is_rejected() -> None:
+    with reading_in("zh"):
+        assert known_zone("二十四三") is None
+        with pytest.raises(DateParseError):
+            read("二十四三号")
 
 
 def test_no_city_is_a_word_of_the_grammar() -> None:
@@ -681,16 +688,14 @@ def test_cities_are_known_by_their_names_in_each_language() -> None:
 
 
 def test_every_city_of_ours_is_in_a_zone_that_exists() -> None:
-    from bot.dates.timezones import CITIES
-
     assert {zone for zone in CITIES if known_zone(zone) != zone} == set()
 
 
-# -------------------- properties
+# Properties
 
-unhurried = settings(deadline=None)  # the first look at the zones reads them all
-WALLS = st.datetimes(datetime(1970, 1, 3), datetime(9999, 12, 29))  # noqa: DTZ001 - wall times
-NEAR = st.datetimes(datetime(1975, 1, 1), datetime(2100, 1, 1))  # noqa: DTZ001 - wall times
+unhurried = settings(deadline=None)  # The first time zone lookup loads all names.
+WALLS = st.datetimes(datetime(1970, 1, 3), datetime(9999, 12, 29))  # noqa: DTZ001 - naive local times
+NEAR = st.datetimes(datetime(1975, 1, 1), datetime(2100, 1, 1))  # noqa: DTZ001 - naive local times
 ZONES = st.timezone_keys(allow_prefix=False).map(known_zone).filter(lambda zone: zone is not None).map(str)
 FIGURES = each(
     "15:00 | 3 | 9 | 30 | 15h30 | 2026 | 2026-12-01 | 1/2 | 1/2/2027 | + | , | utc | paris | -05:00"
@@ -702,47 +707,49 @@ VOCABULARY = sorted(
 
 @unhurried
 @given(WALLS, st.timezones() | st.integers(-12 * 60, 14 * 60).map(lambda m: timezone(timedelta(minutes=m))))
-def test_an_iso_moment_comes_back_exactly(wall: datetime, zone: ZoneInfo | timezone) -> None:
-    written = wall.replace(tzinfo=zone).astimezone(UTC).astimezone(zone)
-    for text in (written.isoformat(), written.isoformat(" ")):
-        # In UTC: Python calls moments in a repeated hour unequal between zones, whatever they are.
-        assert read(text).at == written.astimezone(UTC)
+def test_an_iso_moment_comes_back_exactly(local: datetime, zone: ZoneInfo | timezone) -> None:
+    aware = local.replace(tzinfo=zone).astimezone(UTC).astimezone(zone)
+    for text in (aware.isoformat(), aware.isoformat(" ")):
+        # Compare in UTC: Python treats times in a repeated hour as unequal across time zones.
+        assert read(text).at == aware.astimezone(UTC)
 
 
 @unhurried
 @given(WALLS, ZONES)
-def test_a_wall_time_with_its_zone_comes_back_exactly(wall: datetime, zone: str) -> None:
-    assert read(f"{wall.isoformat()} {zone}") == DateCandidate(local_to_utc(wall, zone), zone)
+def test_a_wall_time_with_its_zone_comes_back_exactly(local: datetime, zone: str) -> None:
+    assert read(f"{local.isoformat()} {zone}") == DateCandidate(local_to_utc(local, zone), zone)
 
 
 @unhurried
 @given(NEAR, ZONES)
-@example(datetime(1972, 1, 7, 0, 20), "Africa/Monrovia")  # noqa: DTZ001 - a wall time, in a gap of 44.5 minutes
-def test_local_is_the_first_minute_that_shows_the_wall_time_or_a_later_one(wall: datetime, zone: str) -> None:
-    def clock(at: datetime) -> datetime:
-        return at.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
+@example(datetime(1972, 1, 7, 0, 20), "Africa/Monrovia")  # noqa: DTZ001 - a naive local time, in a gap of 44.5 minutes
+def test_local_is_the_first_minute_that_shows_the_wall_time_or_a_later_one(
+    local: datetime, zone: str
+) -> None:
+    def to_local(instant: datetime) -> datetime:
+        return instant.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
 
-    wall = wall.replace(microsecond=0)
-    at = local_to_utc(wall, zone)
-    assert clock(at) >= wall
-    assert clock(at - timedelta(minutes=1)) < wall
+    local = local.replace(microsecond=0)
+    instant = local_to_utc(local, zone)
+    assert to_local(instant) >= local
+    assert to_local(instant - timedelta(minutes=1)) < local
 
 
 @unhurried
 @given(NEAR, ZONES, st.integers(1, 3000))
-def test_days_keep_the_wall_clock_except_in_a_gap(wall: datetime, zone: str, count: int) -> None:
-    now = local_to_utc(wall, zone)
-    begin = now.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
-    reading = parse_datetime(f"in {count} days", now=now, zone=zone)
-    shown_then = reading.at.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
-    expected = begin + timedelta(count)
-    assert shown_then == expected or (shown_then > expected and reading.at == local_to_utc(expected, zone))
+def test_days_keep_the_wall_clock_except_in_a_gap(local: datetime, zone: str, count: int) -> None:
+    now = local_to_utc(local, zone)
+    start = now.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
+    candidate = parse_datetime(f"in {count} days", now=now, zone=zone)
+    actual = candidate.at.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
+    expected = start + timedelta(count)
+    assert actual == expected or (actual > expected and candidate.at == local_to_utc(expected, zone))
 
 
 @unhurried
 @given(NEAR, ZONES, st.integers(0, 100_000))
-def test_hours_elapse(wall: datetime, zone: str, count: int) -> None:
-    now = local_to_utc(wall, zone)
+def test_hours_elapse(local: datetime, zone: str, count: int) -> None:
+    now = local_to_utc(local, zone)
     assert parse_datetime(f"in {count} hours", now=now, zone=zone).at == now + timedelta(hours=count)
 
 
@@ -754,19 +761,21 @@ def test_hours_elapse(wall: datetime, zone: str, count: int) -> None:
     NEAR,
     st.sampled_from(["en", "fr", "ar", ""]),
 )
-def test_whatever_is_typed_is_read_or_refused(text: str, wall: datetime, language: str) -> None:
-    def reads(typed: str) -> DateCandidate:
-        return parse_datetime(typed, now=wall.replace(tzinfo=UTC), zone="Europe/Paris", language=language)
+def test_whatever_is_typed_is_read_or_refused(text: str, local: datetime, language: str) -> None:
+    def parse_phrase(phrase: str) -> DateCandidate:
+        return parse_datetime(phrase, now=local.replace(tzinfo=UTC), zone="Europe/Paris", language=language)
 
-    readings: tuple[tuple[str, DateCandidate], ...] = ()
+    candidates: tuple[tuple[str, DateCandidate], ...] = ()
     try:
-        assert reads(text).at.tzinfo is UTC
-    except AmbiguousDateError as refused:
-        readings = refused.readings
+        assert parse_phrase(text).at.tzinfo is UTC
+    except AmbiguousDateError as error:
+        candidates = error.readings
     except DateParseError:
         pass
-    assert len({reading.at for _, reading in readings}) == len(readings) != 1
-    assert [reads(spelling) for spelling, _ in readings] == [reading for _, reading in readings]
+    assert len({candidate.at for _, candidate in candidates}) == len(candidates) != 1
+    assert [parse_phrase(spelling) for spelling, _ in candidates] == [
+        candidate for _, candidate in candidates
+    ]
 
 
 @unhurried

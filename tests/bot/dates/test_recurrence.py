@@ -1,4 +1,4 @@
-"""How often: what people type, what it is said back as, and when it comes round."""
+"""Tests for parsing and describing recurrences, and for calculating their occurrences."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
@@ -48,7 +48,7 @@ def each(texts: str) -> list[str]:
     return [text.strip() for line in texts.strip().splitlines() for text in line.split("|")]
 
 
-# -------------------- what is understood
+# Parsing
 
 UNDERSTOOD = {
     "FREQ=DAILY": "daily | every day | day | each day | tous les jours | chaque jour | FREQ=DAILY;INTERVAL=1",
@@ -120,9 +120,11 @@ UNDERSTOOD = {
 }  # fmt: skip
 
 
-@each_row(("rule", "typed"), [(rule, typed) for rule, texts in UNDERSTOOD.items() for typed in each(texts)])
-def test_what_people_type(rule: str, typed: str) -> None:
-    assert parse_recurrence(typed).rule == rule
+@each_row(
+    ("rule", "phrase"), [(rule, phrase) for rule, texts in UNDERSTOOD.items() for phrase in each(texts)]
+)
+def test_what_people_type(rule: str, phrase: str) -> None:
+    assert parse_recurrence(phrase).rule == rule
 
 
 @each_row("rule", UNDERSTOOD)
@@ -168,26 +170,28 @@ REFUSED = {
 }  # fmt: skip
 
 
-@each_row(("why", "typed"), [(why, typed) for why, texts in REFUSED.items() for typed in each(texts)])
-def test_what_is_refused_and_why(why: str, typed: str) -> None:
-    with pytest.raises(ParseError) as refused:
-        parse_recurrence(typed)
-    assert why in said(refused.value.text)
+@each_row(
+    ("message", "phrase"), [(message, phrase) for message, texts in REFUSED.items() for phrase in each(texts)]
+)
+def test_what_is_refused_and_why(message: str, phrase: str) -> None:
+    with pytest.raises(ParseError) as raised:
+        parse_recurrence(phrase)
+    assert message in said(raised.value.text)
 
 
 @pytest.mark.parametrize(
-    "typed", ["cada día hasta el viernes", "cada lunes hasta el viernes", "cada mes hasta el 15"]
+    "phrase", ["cada día hasta el viernes", "cada lunes hasta el viernes", "cada mes hasta el 15"]
 )
-def test_a_spanish_recurrence_with_an_end_is_refused(typed: str) -> None:
-    with reading_in("es"), pytest.raises(ParseError) as refused:
-        parse_recurrence(typed)
-    assert "cannot have an end" in said(refused.value.text)
+def test_a_spanish_recurrence_with_an_end_is_refused(phrase: str) -> None:
+    with reading_in("es"), pytest.raises(ParseError) as raised:
+        parse_recurrence(phrase)
+    assert "cannot have an end" in said(raised.value.text)
 
 
 def test_a_text_without_end_is_refused() -> None:
-    for typed in ("mon " * 5000, "FREQ=DAILY;" * 5000, ""):
+    for phrase in ("mon " * 5000, "FREQ=DAILY;" * 5000, ""):
         with pytest.raises(ParseError):
-            parse_recurrence(typed)
+            parse_recurrence(phrase)
 
 
 def test_reading_is_quick() -> None:
@@ -199,7 +203,7 @@ def test_reading_is_quick() -> None:
     assert process_time() - started < 2
 
 
-# -------------------- what is said back
+# Descriptions
 
 SAID = {
     "daily": "every day at 09:00",
@@ -227,15 +231,15 @@ SAID = {
 }
 
 
-@each_row("typed", SAID)
-def test_it_is_said_back(typed: str) -> None:
-    assert said(parse_recurrence(typed).words()) == SAID[typed]
+@each_row("phrase", SAID)
+def test_it_is_said_back(phrase: str) -> None:
+    assert said(parse_recurrence(phrase).words()) == SAID[phrase]
 
 
 @each_row("language", list_languages())
 @pytest.mark.parametrize("unit", ["days", "weeks on monday", "months on the 5th"])
 def test_every_second_time_is_said_in_every_language(language: str, unit: str) -> None:
-    """Chinese has one form for all numbers, which had none in it."""
+    """Chinese has a single plural form, which once omitted the number."""
     second, third = (
         format_text(parse_recurrence(f"every {n} {unit}").words(), UserLocale(language, "UTC"), PlainMarkup())
         for n in (2, 3)
@@ -243,25 +247,25 @@ def test_every_second_time_is_said_in_every_language(language: str, unit: str) -
     assert second != third
 
 
-# -------------------- when it comes round
+# Occurrences
 
 
 def wall(text: str, zone: str = BERLIN) -> datetime:
     return datetime.fromisoformat(text).replace(tzinfo=ZoneInfo(zone)).astimezone(UTC)
 
 
-def times(typed: str, starts: datetime, count: int, zone: str = BERLIN) -> list[str]:
-    """The first times on the wall of the zone."""
-    rhythm = parse_recurrence(typed)
-    at = anchor = find_first_occurrence(rhythm, zone, starts)
+def times(phrase: str, starts: datetime, count: int, zone: str = BERLIN) -> list[str]:
+    """List the first occurrences of a recurrence, formatted in local time."""
+    recurrence = parse_recurrence(phrase)
+    occurrence = anchor = find_first_occurrence(recurrence, zone, starts)
     assert anchor is not None
-    found = []
+    occurrences = []
     for _ in range(count):
-        assert at is not None
-        assert at.tzinfo is UTC
-        found.append(f"{at.astimezone(get_timezone(zone)):%a %Y-%m-%d %H:%M}")
-        at = find_next_occurrence(rhythm, zone, at, anchor)
-    return found
+        assert occurrence is not None
+        assert occurrence.tzinfo is UTC
+        occurrences.append(f"{occurrence.astimezone(get_timezone(zone)):%a %Y-%m-%d %H:%M}")
+        occurrence = find_next_occurrence(recurrence, zone, occurrence, anchor)
+    return occurrences
 
 
 WEDNESDAY = wall("2027-01-27 12:00")
@@ -321,13 +325,18 @@ def test_nth_and_last_weekdays() -> None:
 
 
 def test_wall_time_holds_across_both_changes_of_the_clocks() -> None:
-    for starts in ("2027-03-26 12:00", "2027-10-29 12:00"):
-        assert {each[-5:] for each in times("daily 9:00", wall(starts), 5)} == {"09:00"}
-        assert {each[-5:] for each in times("weekly 9:00", wall(starts, NEW_YORK), 30, NEW_YORK)} == {"09:00"}
+    for starts_at in ("2027-03-26 12:00", "2027-10-29 12:00"):
+        assert {formatted[-5:] for formatted in times("daily 9:00", wall(starts_at), 5)} == {"09:00"}
+        assert {
+            formatted[-5:] for formatted in times("weekly 9:00", wall(starts_at, NEW_YORK), 30, NEW_YORK)
+        } == {"09:00"}
 
 
 def test_a_zone_that_was_named_keeps_its_own_clocks() -> None:
-    assert [each[-5:] for each in times("daily 17:00 UTC", wall("2027-03-27 00:00"), 2)] == ["18:00", "19:00"]
+    assert [formatted[-5:] for formatted in times("daily 17:00 UTC", wall("2027-03-27 00:00"), 2)] == [
+        "18:00",
+        "19:00",
+    ]
 
 
 def test_a_time_that_the_clocks_jump_over_comes_once_right_after() -> None:
@@ -346,26 +355,30 @@ def test_a_time_that_the_clocks_jump_over_comes_once_right_after() -> None:
 
 def test_a_time_that_the_clocks_show_twice_comes_once() -> None:
     # 31 October 2027: 03:00 becomes 02:00.
-    rhythm = parse_recurrence("daily 2:30")
-    anchor = find_first_occurrence(rhythm, BERLIN, wall("2027-10-31 00:00"))
+    recurrence = parse_recurrence("daily 2:30")
+    anchor = find_first_occurrence(recurrence, BERLIN, wall("2027-10-31 00:00"))
     assert anchor == datetime(2027, 10, 31, 0, 30, tzinfo=UTC)
-    assert find_next_occurrence(rhythm, BERLIN, anchor, anchor) == datetime(2027, 11, 1, 1, 30, tzinfo=UTC)
+    assert find_next_occurrence(recurrence, BERLIN, anchor, anchor) == datetime(
+        2027, 11, 1, 1, 30, tzinfo=UTC
+    )
     within = anchor + timedelta(hours=1)
-    assert find_next_occurrence(rhythm, BERLIN, within, anchor) == datetime(2027, 11, 1, 1, 30, tzinfo=UTC)
+    assert find_next_occurrence(recurrence, BERLIN, within, anchor) == datetime(
+        2027, 11, 1, 1, 30, tzinfo=UTC
+    )
 
 
 def test_hours_are_counted_in_utc() -> None:
-    for starts in ("2027-03-28 00:10", "2027-10-31 00:10"):
-        rhythm = parse_recurrence("every 2 hours")
-        at = anchor = find_first_occurrence(rhythm, BERLIN, wall(starts))
+    for starts_at in ("2027-03-28 00:10", "2027-10-31 00:10"):
+        recurrence = parse_recurrence("every 2 hours")
+        occurrence = anchor = find_first_occurrence(recurrence, BERLIN, wall(starts_at))
         assert anchor is not None
-        assert anchor - wall(starts) == timedelta(minutes=50)
+        assert anchor - wall(starts_at) == timedelta(minutes=50)
         for _ in range(6):
-            assert at is not None
-            later = find_next_occurrence(rhythm, BERLIN, at, anchor)
+            assert occurrence is not None
+            later = find_next_occurrence(recurrence, BERLIN, occurrence, anchor)
             assert later is not None
-            assert later - at == timedelta(hours=2)
-            at = later
+            assert later - occurrence == timedelta(hours=2)
+            occurrence = later
 
 
 def test_the_first_time_may_be_now() -> None:
@@ -385,9 +398,9 @@ def test_what_repeats_by_hours_begins_later() -> None:
 
 def test_nothing_comes_before_the_first_time_nor_after_the_calendar() -> None:
     anchor = wall("2027-02-02 14:00")
-    for typed in ("every tuesday 14:00", "FREQ=HOURLY"):
+    for phrase in ("every tuesday 14:00", "FREQ=HOURLY"):
         assert (
-            find_next_occurrence(parse_recurrence(typed), BERLIN, anchor - timedelta(days=40), anchor)
+            find_next_occurrence(parse_recurrence(phrase), BERLIN, anchor - timedelta(days=40), anchor)
             == anchor
         )
     last = datetime(9999, 12, 31, 12, tzinfo=UTC)
@@ -396,14 +409,16 @@ def test_nothing_comes_before_the_first_time_nor_after_the_calendar() -> None:
 
 
 def test_a_long_series_costs_no_more_than_a_short_one() -> None:
-    rhythm, anchor = parse_recurrence("weekdays 9:00"), wall("2020-01-01 09:00")
+    recurrence, anchor = parse_recurrence("weekdays 9:00"), wall("2020-01-01 09:00")
     started = process_time()
     for days in range(500):
-        assert find_next_occurrence(rhythm, BERLIN, anchor + timedelta(days=3000 + days), anchor) is not None
+        assert (
+            find_next_occurrence(recurrence, BERLIN, anchor + timedelta(days=3000 + days), anchor) is not None
+        )
     assert process_time() - started < 1.5
 
 
-# -------------------- properties
+# Properties
 
 _TIMES = st.sampled_from(
     [((), None), *(((hour,), minute) for hour in (0, 1, 2, 3, 9, 23) for minute in (0, 30, 59))]
@@ -458,46 +473,49 @@ def test_a_rule_reads_back_as_itself(rule: RRule) -> None:
 
 @given(rules())
 def test_what_it_is_said_back_as_is_understood(rule: RRule) -> None:
-    """So that people can copy what they read. What stands in brackets only explains."""
+    """Users can copy a description as input. The part in brackets is only an explanation."""
     assume(rule.freq is not Freq.HOURLY or not rule.minute)
-    back = parse_recurrence(said(Recurrence(rule.spelt()).words()).partition(" (")[0]).parts
-    assert (back, back.times) == (replace(rule, hours=back.hours, minute=back.minute), rule.times)
+    reparsed = parse_recurrence(said(Recurrence(rule.spelt()).words()).partition(" (")[0]).parts
+    assert (reparsed, reparsed.times) == (
+        replace(rule, hours=reparsed.hours, minute=reparsed.minute),
+        rule.times,
+    )
 
 
 @given(rules(), st.sampled_from(ZONES), moments)
 def test_it_goes_on_strictly_and_by_its_interval(rule: RRule, zone: str, starts: datetime) -> None:
-    rhythm = Recurrence(rule.spelt())
-    anchor = find_first_occurrence(rhythm, zone, starts)
+    recurrence = Recurrence(rule.spelt())
+    anchor = find_first_occurrence(recurrence, zone, starts)
     assert anchor is not None
     assert anchor >= starts
-    at = anchor
+    occurrence = anchor
     for _ in range(6):
-        later = find_next_occurrence(rhythm, zone, at, anchor)
+        later = find_next_occurrence(recurrence, zone, occurrence, anchor)
         assert later is not None
-        assert later > at
+        assert later > occurrence
         if rule.freq is Freq.HOURLY:
-            assert later - at == timedelta(hours=rule.interval)
+            assert later - occurrence == timedelta(hours=rule.interval)
         else:
             assert _on_the_wall(rule, zone, later)
             assert _periods(rule, _day(anchor, zone), _wall_date(rule, zone, later)) % rule.interval == 0
-        at = later
+        occurrence = later
 
 
 @given(rules(), st.sampled_from(ZONES), moments, st.integers(0, 2000), st.integers(0, 86_399))
 def test_stepping_from_anywhere_leads_to_the_same_series(
     rule: RRule, zone: str, starts: datetime, days: int, seconds: int
 ) -> None:
-    rhythm = Recurrence(rule.spelt())
-    anchor = find_first_occurrence(rhythm, zone, starts)
+    recurrence = Recurrence(rule.spelt())
+    anchor = find_first_occurrence(recurrence, zone, starts)
     assert anchor is not None
     after = anchor + timedelta(days=days, seconds=seconds)
-    found = find_next_occurrence(rhythm, zone, after, anchor)
-    assert found is not None
-    assert found > after
-    # Whoever asks a moment earlier gets the same one, and there is none between.
-    before = found - timedelta(seconds=1)
-    assert find_next_occurrence(rhythm, zone, max(after, before), anchor) == found
-    assert find_next_occurrence(rhythm, zone, after + (found - after) / 2, anchor) == found
+    occurrence = find_next_occurrence(recurrence, zone, after, anchor)
+    assert occurrence is not None
+    assert occurrence > after
+    # Searching from any time in between finds the same occurrence.
+    before = occurrence - timedelta(seconds=1)
+    assert find_next_occurrence(recurrence, zone, max(after, before), anchor) == occurrence
+    assert find_next_occurrence(recurrence, zone, after + (occurrence - after) / 2, anchor) == occurrence
 
 
 def _day(at: datetime, zone: str) -> date:
@@ -505,10 +523,12 @@ def _day(at: datetime, zone: str) -> date:
 
 
 def _wall_date(rule: RRule, zone: str, at: datetime) -> date:
-    """The day that it was meant on: where the clocks jump over midnight, or a day is left out (Apia, 2011), it
-    comes later than that."""
-    for back in (0, 1):
-        day = _day(at, zone) - timedelta(back)
+    """Return the date that an occurrence was scheduled for.
+
+    This precedes its actual date if a clock change skips midnight or a whole day (Apia, 2011).
+    """
+    for days_back in (0, 1):
+        day = _day(at, zone) - timedelta(days_back)
         for hour, minute in rule.times:
             if local_to_utc(datetime.combine(day, time(hour, minute)), zone) == at:
                 return day
@@ -517,8 +537,8 @@ def _wall_date(rule: RRule, zone: str, at: datetime) -> date:
 
 def _on_the_wall(rule: RRule, zone: str, at: datetime) -> bool:
     day = _wall_date(rule, zone, at)
-    wanted = {weekday for _, weekday in rule.weekdays}
-    return not wanted or day.weekday() in wanted
+    weekdays = {weekday for _, weekday in rule.weekdays}
+    return not weekdays or day.weekday() in weekdays
 
 
 def _periods(rule: RRule, anchor: date, day: date) -> int:
@@ -535,10 +555,10 @@ def _periods(rule: RRule, anchor: date, day: date) -> int:
 
 def test_the_day_that_a_rhythm_took_from_its_first_time_can_be_said() -> None:
     anchor = wall("2027-01-31 15:00")
-    for typed, rule in (
+    for phrase, rule in (
         ("weekly", "FREQ=WEEKLY;BYDAY=SU"),
         ("monthly", parse_recurrence("monthly on the 31st").rule),
         ("yearly", "FREQ=YEARLY;BYMONTH=1;BYMONTHDAY=31"),
         ("daily", "FREQ=DAILY"),
     ):
-        assert anchor_recurrence(parse_recurrence(typed), BERLIN, anchor).rule == rule
+        assert anchor_recurrence(parse_recurrence(phrase), BERLIN, anchor).rule == rule

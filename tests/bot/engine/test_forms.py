@@ -1,4 +1,4 @@
-"""Forms, the drafts behind them, and suggestions: rights first, what was typed is kept, on both databases."""
+"""Forms, drafts and autocomplete."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def value(form: Form, name: str) -> str:
     return next(field.value for field in form.fields if field.name == name)
 
 
-# Opening
+# Opening a form
 
 
 async def test_what_is_missing_is_asked_for_and_what_was_said_is_kept(tearoom: World) -> None:
@@ -39,27 +39,27 @@ async def test_what_is_missing_is_asked_for_and_what_was_said_is_kept(tearoom: W
     assert form.path == "tea brew"
     assert names(form) == ["strength", "title", "sort", "notes"]
     assert value(form, "strength") == "3"
-    heard = await ben.fills(form, title="Morning")
-    assert heard.text == "Morning · 3 · black · False ·  · 0 · nobody · strong"
+    result = await ben.fills(form, title="Morning")
+    assert result.text == "Morning · 3 · black · False ·  · 0 · nobody · strong"
 
 
 async def test_what_a_form_sends_overrides_what_was_said(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew 3 notes:strong")
-    heard = await ben.fills(form, title="Morning", strength="1", notes="")
-    assert heard.text == "Morning · 1 · black · False ·  · 0 · nobody · "
+    result = await ben.fills(form, title="Morning", strength="1", notes="")
+    assert result.text == "Morning · 1 · black · False ·  · 0 · nobody · "
 
 
 async def test_rights_come_before_anything_is_shown(tearoom: World) -> None:
     await open_house(tearoom)
     zoe = tearoom.person("zoe")
     for line in ("/tea brew", "/tea brew 9", "/tea drink C-1", "/tea drink C-99", "/tea recommend"):
-        answer = await tearoom.sends(zoe.request(line))
-        assert isinstance(answer, Reply), line
-        assert answer.why is ErrorCode.NOT_ALLOWED, line
-        assert "Only members" in text_of(answer)
-    asked = replace(zoe.request(""), path="tea brew", source=RequestSource.SHORTCUT)
-    shown = await tearoom.app.engine.form(asked)
+        reply = await tearoom.sends(zoe.request(line))
+        assert isinstance(reply, Reply), line
+        assert reply.why is ErrorCode.NOT_ALLOWED, line
+        assert "Only members" in text_of(reply)
+    request = replace(zoe.request(""), path="tea brew", source=RequestSource.SHORTCUT)
+    shown = await tearoom.app.engine.form(request)
     assert isinstance(shown, Reply)
     assert shown.why is ErrorCode.NOT_ALLOWED
 
@@ -76,13 +76,13 @@ async def test_what_fits_nothing_is_told_before_more_is_asked_for(world: World) 
 
 async def test_a_shortcut_opens_a_form_that_is_filled_as_far_as_it_is_known(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
-    asked = replace(
+    request = replace(
         ben.request(""),
         path="tea brew",
         source=RequestSource.SHORTCUT,
         given={"title": "Morning", "strength": "9"},
     )
-    form = await tearoom.app.engine.form(asked)
+    form = await tearoom.app.engine.form(request)
     assert isinstance(form, Form)
     assert value(form, "title") == "Morning"
     assert (await ben.fills(form, strength="2")).ok
@@ -94,9 +94,9 @@ async def test_a_form_has_five_fields_at_most(tearoom: World) -> None:
     form = await ben.opens(line)
     assert len(form.fields) == MAX_FIELDS
     assert names(form)[:3] == ["strength", "title", "sort"]
-    # What has no field is kept all the same.
-    heard = await ben.fills(form, title="Morning")
-    assert heard.text == "Morning · 2 · green · False · a · 2 · ana · n"
+    # Arguments that have no field are kept, too.
+    result = await ben.fills(form, title="Morning")
+    assert result.text == "Morning · 2 · green · False · a · 2 · ana · n"
 
 
 # Fields
@@ -162,13 +162,13 @@ async def test_what_is_picked_is_what_would_be_typed(tearoom: World) -> None:
         "letter": "Come!",
         "+sealed+outdoors": "sealed",
     }
-    heard = await ben.fills(await ben.opens("/tea invite"), **picked)
-    assert heard.text == "Spring · ['ana', 'ben'] · 2026-12-04 15:00:00+00:00 · Come! · True · False"
+    result = await ben.fills(await ben.opens("/tea invite"), **picked)
+    assert result.text == "Spring · ['ana', 'ben'] · 2026-12-04 15:00:00+00:00 · Come! · True · False"
     form = await ben.opens("/tea serve")
-    heard = await ben.fills(form, who="@ana", cup="C-1", sort="green", days="monday | friday")
-    assert heard.why is ErrorCode.MALFORMED, "nobody drinks tea on friday"
-    heard = await ben.fills(form, who="@ana", cup="C-1", sort="green", days="monday", until="2026-12-08")
-    assert heard.text == "ana · 1 · green · ['monday'] · 2026-12-08 23:59:00+00:00"
+    result = await ben.fills(form, who="@ana", cup="C-1", sort="green", days="monday | friday")
+    assert result.why is ErrorCode.MALFORMED, "nobody drinks tea on friday"
+    result = await ben.fills(form, who="@ana", cup="C-1", sort="green", days="monday", until="2026-12-08")
+    assert result.text == "ana · 1 · green · ['monday'] · 2026-12-08 23:59:00+00:00"
 
 
 async def test_a_feature_can_ask_for_one_value_in_several_fields(tearoom: World) -> None:
@@ -176,8 +176,8 @@ async def test_a_feature_can_ask_for_one_value_in_several_fields(tearoom: World)
     form = await ben.opens("/tea rank")
     assert (form.title, form.question) == (Text("Rank teas"), Text("Which tea is best?"))
     assert names(form) == ["order 1", "order 2", "order 3"]
-    heard = await ben.fills(form, **{"order 1": "green", "order 2": "", "order 3": "black"})
-    assert heard.text == "['green', 'black']"
+    result = await ben.fills(form, **{"order 1": "green", "order 2": "", "order 3": "black"})
+    assert result.text == "['green', 'black']"
     wrong = await ben.fills(form, **{"order 1": "green", "order 2": "coffee"})
     assert wrong.why is ErrorCode.MALFORMED
     again = await edit(tearoom, ben, wrong.text)
@@ -187,9 +187,9 @@ async def test_a_feature_can_ask_for_one_value_in_several_fields(tearoom: World)
 
 async def test_what_no_picker_can_hold_stays_as_it_was_typed(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
-    heard = await ben.says("/tea invite “Spring” starts:asap guests:Nobody")
-    assert heard.why is ErrorCode.MALFORMED
-    form = await edit(tearoom, ben, heard.text)
+    result = await ben.says("/tea invite “Spring” starts:asap guests:Nobody")
+    assert result.why is ErrorCode.MALFORMED
+    form = await edit(tearoom, ben, result.text)
     assert isinstance(form, Form)
     fields = {field.name: field for field in form.fields}
     assert (fields["starts"].input, fields["starts"].value) == (FieldType.TEXT, "asap")
@@ -197,82 +197,82 @@ async def test_what_no_picker_can_hold_stays_as_it_was_typed(tearoom: World) -> 
     assert all(fields[name].fault is not None for name in ("starts", "guests"))
 
 
-# Faults
+# Validation errors
 
 
 async def test_faults_open_the_form_again_with_the_wrong_field_first(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
-    heard = await ben.says("/tea brew 9 Strong sort:green spoons:3")
-    assert heard.why is ErrorCode.MALFORMED
-    answer = await edit(tearoom, ben, heard.text)
-    assert isinstance(answer, Form)
-    assert set(names(answer)) >= {"strength", "title", "sort", "spoons"}
-    assert value(answer, "strength") == "9"
-    assert (await ben.fills(answer, strength="2", spoons="4")).ok
+    result = await ben.says("/tea brew 9 Strong sort:green spoons:3")
+    assert result.why is ErrorCode.MALFORMED
+    reply = await edit(tearoom, ben, result.text)
+    assert isinstance(reply, Form)
+    assert set(names(reply)) >= {"strength", "title", "sort", "spoons"}
+    assert value(reply, "strength") == "9"
+    assert (await ben.fills(reply, strength="2", spoons="4")).ok
 
 
 async def edit(world: World, who: Actor, _told: str) -> Reply | Form:
-    """Presses `Edit` on the newest refusal, and gives the answer as it came."""
-    found = world.stage._button(who.name, "Edit", "")
-    assert found is not None, "there is no button to edit with"
-    button, told = found
-    return await world.sends(world.stage.callers.presses(who.name, button, told.place, None))
+    """Click `Edit` on the latest error and return the engine's raw response."""
+    match = world.stage._button(who.name, "Edit", "")
+    assert match is not None, "there is no button to edit with"
+    button, message = match
+    return await world.sends(world.stage.callers.presses(who.name, button, message.place, None))
 
 
 async def test_a_form_may_come_back_wrong_many_times(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew notes:kept")
     for wrong in ("9", "none", "-1"):
-        heard = await ben.fills(form, title="Morning", strength=wrong)
-        assert heard.why is ErrorCode.MALFORMED
-        assert "Edit" in heard.text
-        again = await edit(tearoom, ben, heard.text)
+        result = await ben.fills(form, title="Morning", strength=wrong)
+        assert result.why is ErrorCode.MALFORMED
+        assert "Edit" in result.text
+        again = await edit(tearoom, ben, result.text)
         assert isinstance(again, Form)
         assert value(again, "strength") == wrong
         assert value(again, "title") == "Morning"
         form = again
-    heard = await ben.fills(form, strength="2")
-    assert heard.text == "Morning · 2 · black · False ·  · 0 · nobody · kept"
+    result = await ben.fills(form, strength="2")
+    assert result.text == "Morning · 2 · black · False ·  · 0 · nobody · kept"
 
 
 # Drafts
 
 
 async def test_what_only_reads_is_done_again_for_another_page(world: World) -> None:
-    """Whatever the door: what a button chose by its key is found again, too."""
+    """This holds for every request source, including a button that refers to an entity by its key."""
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea"')
     await ana.says("/member join government")
     await ana.says('/poll open "Adopt it?"')
     engine = world.app.engine
-    typed = ana.request("/poll show p-1")
+    line_request = ana.request("/poll show p-1")
     card = world.stage._button("ana", "Details", "P-1")
     assert card is not None
-    pressed = world.stage.callers.presses("ana", card[0], card[1].place, None)
+    click = world.stage.callers.presses("ana", card[0], card[1].place, None)
     submitted = replace(
-        pressed,
+        click,
         id="form",
         given={},
         source=RequestSource.FORM,
         path="",
-        draft=await save_paged_request(engine, pressed),
+        draft=await save_paged_request(engine, click),
     )
-    turned = typed
-    for asked in (typed, pressed, submitted):
-        key = await save_paged_request(engine, asked)
-        turned = replace(pressed, id="more", path=MORE, given={"draft": key, "page": "2"})
-        assert await save_paged_request(engine, turned) == key
+    next_page = line_request
+    for request in (line_request, click, submitted):
+        key = await save_paged_request(engine, request)
+        next_page = replace(click, id="more", path=MORE, given={"draft": key, "page": "2"})
+        assert await save_paged_request(engine, next_page) == key
         await world.restarts()
         engine = world.app.engine
-        answer = await world.sends(turned)
-        assert isinstance(answer, Reply)
-        assert answer.accepted
-        assert text_of(answer) == text_of(await world.sends(asked))
-        stolen = await world.sends(replace(turned, actor=ben.request("/me").actor))
+        reply = await world.sends(next_page)
+        assert isinstance(reply, Reply)
+        assert reply.accepted
+        assert text_of(reply) == text_of(await world.sends(request))
+        stolen = await world.sends(replace(next_page, actor=ben.request("/me").actor))
         assert "This answer is too old" in text_of(stolen)
     await world.passes(days=2)
-    assert "too old" in text_of(await world.sends(turned))
-    assert await save_paged_request(engine, turned) == ""
+    assert "too old" in text_of(await world.sends(next_page))
+    assert await save_paged_request(engine, next_page) == ""
     for other in (ana.request('/poll open "Again?"'), ana.request("/no such thing")):
         assert await save_paged_request(engine, other) == "", "only what reads is done again"
 
@@ -283,10 +283,10 @@ async def test_a_button_that_misses_a_word_asks_for_it_and_keeps_what_was_chosen
     key = sample_feature.Cup(await house(tearoom), 1).key
     given = {"group": str(await house(tearoom)), "cup": key}
     who = AccountRef("console", "local", "ben")
-    pressed = Request(
+    click = Request(
         "1", who, sample_feature.channel("@ben"), RequestSource.PRESS, path="tea recommend", given=given
     )
-    form = await tearoom.sends(pressed)
+    form = await tearoom.sends(click)
     assert isinstance(form, Form)
     assert names(form) == ["words"]
     assert key not in text_of(form)
@@ -303,9 +303,9 @@ async def test_a_draft_survives_a_restart(tearoom: World) -> None:
 async def test_a_draft_is_its_author_s_alone(tearoom: World) -> None:
     ana, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew 2")
-    heard = await ana.fills(form, title="Morning")
-    assert heard.why is ErrorCode.NOT_FOUND
-    assert "too old, or somebody else's" in heard.text
+    result = await ana.fills(form, title="Morning")
+    assert result.why is ErrorCode.NOT_FOUND
+    assert "too old, or somebody else's" in result.text
     assert (await ben.fills(form, title="Morning")).ok
     forged = await tearoom.app.engine.form(replace(ana.request(""), path="tea brew", draft=form.draft))
     assert isinstance(forged, Form)
@@ -319,19 +319,19 @@ async def test_a_draft_lives_for_a_day(tearoom: World, hours: float, ok: bool) -
     form = await ben.opens("/tea brew 2")
     await tearoom.passes(hours=hours)
     await tearoom.app.jobs.purge_expired(tearoom.now)
-    heard = await ben.fills(form, title="Morning")
-    assert heard.ok == ok
+    result = await ben.fills(form, title="Morning")
+    assert result.ok == ok
     if not ok:
-        assert heard.why is ErrorCode.NOT_FOUND
-        assert "start the command again" in heard.text
+        assert result.why is ErrorCode.NOT_FOUND
+        assert "start the command again" in result.text
 
 
 async def test_rights_are_checked_again_when_the_form_comes_back(tearoom: World) -> None:
     _ana, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew 2")
     await tearoom.app.store.write(lambda tx: unseat(tx, "ben"))
-    heard = await ben.fills(form, title="Morning")
-    assert heard.why is ErrorCode.NOT_ALLOWED
+    result = await ben.fills(form, title="Morning")
+    assert result.why is ErrorCode.NOT_ALLOWED
     assert "tea.brewed" not in await kinds(tearoom)
 
 
@@ -340,9 +340,9 @@ def unseat(tx: object, name: str) -> None:
     from storage.session import UnitOfWork
 
     assert isinstance(tx, UnitOfWork)
-    found = tx.context(AccountRef("console", "local", name), sample_feature.channel(), None)
-    assert found.seat is not None
-    memberships.end_membership(tx, found.seat.id, START)
+    context = tx.context(AccountRef("console", "local", name), sample_feature.channel(), None)
+    assert context.seat is not None
+    memberships.end_membership(tx, context.seat.id, START)
 
 
 async def test_what_may_be_secret_never_waits_in_a_draft(tearoom: World) -> None:
@@ -359,22 +359,22 @@ async def test_a_form_cannot_smuggle_in_a_key(tearoom: World) -> None:
     ana, ben = await open_house(tearoom)
     await ana.says("/tea cup")
     form = await ben.opens("/tea recommend")
-    heard = await ben.fills(
+    result = await ben.fills(
         form, cup=KEY_MARK + sample_feature.Cup(await house(tearoom), 1).key, words="malty"
     )
-    assert heard.why is ErrorCode.MALFORMED
+    assert result.why is ErrorCode.MALFORMED
     assert "tea.recommended" not in await kinds(tearoom)
 
 
 async def test_a_form_with_fields_of_its_own_is_refused(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew 2")
-    heard = await ben.fills(form, title="Morning", colour="red")
-    assert heard.why is ErrorCode.MALFORMED
-    assert "colour" in heard.text
+    result = await ben.fills(form, title="Morning", colour="red")
+    assert result.why is ErrorCode.MALFORMED
+    assert "colour" in result.text
 
 
-# Suggestions
+# Autocomplete
 
 
 async def test_what_fits_is_suggested(tearoom: World) -> None:
@@ -415,14 +415,14 @@ async def test_at_most_as_many_are_suggested_as_fit(tearoom: World) -> None:
     assert sorts(form)["cup"] is FieldType.TEXT, "there may be more of them"
 
 
-@pytest.mark.parametrize("typed", ["\x00", "\ud800", "x" * 100_000, "'; DROP TABLE seat; --", "\\", "@"])
+@pytest.mark.parametrize("text", ["\x00", "\ud800", "x" * 100_000, "'; DROP TABLE seat; --", "\\", "@"])
 async def test_whatever_is_typed_suggesting_never_fails(
-    tearoom: World, typed: str, caplog: pytest.LogCaptureFixture
+    tearoom: World, text: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     ana, _ = await open_house(tearoom)
     await ana.says("/tea cup")
     for param in ("with", "sort", "until", "spoons"):
-        assert isinstance(await ana.wonders("tea brew", param, typed), list)
-    assert await ana.wonders("tea drink", "cup", typed) == ["C-1"]
+        assert isinstance(await ana.wonders("tea brew", param, text), list)
+    assert await ana.wonders("tea drink", "cup", text) == ["C-1"]
     assert "no suggestions for" not in caplog.text
     assert isinstance(await tearoom.reads(lambda tx: audit.get_head(tx, 1)), tuple)

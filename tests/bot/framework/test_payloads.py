@@ -1,4 +1,4 @@
-"""What a button carries, and addresses: packed and unpacked exactly, and garbage is told from ours."""
+"""Encoding and decoding of button payloads and addresses."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ text = st.text("~=%. @aé1", max_size=10) | st.text(CHARACTERS, max_size=4)
 @example("poll vote", {"choice": "yes~and=no%7E."})
 def test_a_token_comes_back_exactly_or_is_refused_when_it_is_made(path: str, values: dict[str, str]) -> None:
     try:
-        token = encode_payload(path, values.items())
+        payload = encode_payload(path, values.items())
     except PayloadTooLongError:
         assume(False)
-    assert len(token) <= MOST
-    assert token.isascii()
-    assert token.isprintable()
-    assert decode_payload(token) == (path, values)
+    assert len(payload) <= MOST
+    assert payload.isascii()
+    assert payload.isprintable()
+    assert decode_payload(payload) == (path, values)
 
 
 def test_a_button_that_is_too_long_is_found_when_it_is_made() -> None:
@@ -38,26 +38,26 @@ def test_a_button_that_is_too_long_is_found_when_it_is_made() -> None:
 
 
 def test_a_vote_fits() -> None:
-    token = encode_payload(
+    payload = encode_payload(
         "poll vote", [("group", "2147483647"), ("poll", generate_key()), ("choice", "abstain")]
     )
-    assert len(token) <= MOST
+    assert len(payload) <= MOST
 
 
 @given(st.text(CHARACTERS, max_size=120))
-def test_garbage_raises_value_error_and_nothing_else(token: str) -> None:
+def test_garbage_raises_value_error_and_nothing_else(payload: str) -> None:
     with contextlib.suppress(ValueError):
-        decode_payload(token)
+        decode_payload(payload)
 
 
 @given(st.text(st.sampled_from("1~=%.abcdefAF09 \x00é"), max_size=20).map(lambda rest: f"1~{rest}"))
-def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(token: str) -> None:
+def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(payload: str) -> None:
     with contextlib.suppress(ValueError):
-        decode_payload(token)
+        decode_payload(payload)
 
 
 @pytest.mark.parametrize(
-    "token",
+    "payload",
     [
         "",
         "1",
@@ -72,9 +72,9 @@ def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(token:
         "1~" + "x" * MOST,
     ],
 )
-def test_what_we_did_not_write_is_not_a_token(token: str) -> None:
+def test_what_we_did_not_write_is_not_a_token(payload: str) -> None:
     with pytest.raises(ValueError, match=r"token|decode"):
-        decode_payload(token)
+        decode_payload(payload)
 
 
 # Addresses

@@ -1,4 +1,4 @@
-"""Who may use which command: what each declares, asked for everybody there can be in a group."""
+"""The permission of every command, checked for every kind of user."""
 
 from __future__ import annotations
 
@@ -21,15 +21,15 @@ VOTING = SEATED | {Permission.MEMBER}
 FACILITATING = VOTING | {Permission.FACILITATOR}
 COORDINATING = FACILITATING | {Permission.COORDINATOR}
 MEMBERS_ASK = {"poll open", "call", "meeting open"}
-"""Members may use these, too, while the rules of their group let them ask questions and plan meetings."""
+"""Commands that members may also use while the group lets them open polls and schedule meetings."""
 
 
 ADMINISTERS = {"manage", "group home", "member role", "member list", "member show"}
-"""To free a channel, and to appoint a coordinator among the members."""
+"""Commands that a workspace administrator needs to free a channel or appoint a coordinator."""
 
 
 @pytest.mark.parametrize(
-    ("name", "added", "rights"),
+    ("name", "membership", "permissions"),
     [
         ("stranger", "", FREE),
         ("observer", "role:observer", SEATED),
@@ -41,35 +41,35 @@ ADMINISTERS = {"manage", "group home", "member role", "member list", "member sho
     ],
 )
 async def test_each_command_is_for_whom_it_says(
-    world: World, name: str, added: str, rights: set[Permission]
+    world: World, name: str, membership: str, permissions: set[Permission]
 ) -> None:
-    ana, somebody = world.people("ana", name)
+    ana, user = world.people("ana", name)
     assert (await ana.says('/group create "Tea"')).ok
-    if added:
-        heard = await ana.says(f"/member add @{name} {added}")
-        assert heard.ok, heard.text
-    may, declared = await allowed(world, somebody.request("/help"), rights)
-    asks = MEMBERS_ASK if Permission.MEMBER in rights else set()
-    resigns = {"member role"} if Permission.FACILITATOR in rights else set()
-    assert may == declared | asks | resigns
+    if membership:
+        result = await ana.says(f"/member add @{name} {membership}")
+        assert result.ok, result.text
+    permitted, declared = await allowed(world, user.request("/help"), permissions)
+    by_policy = MEMBERS_ASK if Permission.MEMBER in permissions else set()
+    resigns = {"member role"} if Permission.FACILITATOR in permissions else set()
+    assert permitted == declared | by_policy | resigns
 
 
-async def allowed(world: World, asked: Request, rights: set[Permission]) -> tuple[set[str], set[str]]:
-    """The commands that whoever asks may use, and those that are declared for these rights."""
+async def allowed(world: World, asked: Request, permissions: set[Permission]) -> tuple[set[str], set[str]]:
+    """Return the commands that the caller may use, and those declared for `permissions`."""
 
-    def look(tx: UnitOfWork) -> tuple[set[str], set[str]]:
+    def read(tx: UnitOfWork) -> tuple[set[str], set[str]]:
         ctx = world.app.engine.make_context(tx, asked, {})
         commands = [handler.command for handler in ctx.registry.commands.values()]
         return (
             {command.path for command in commands if _lets(ctx, command)},
-            {command.path for command in commands if _declared(command, rights)},
+            {command.path for command in commands if _declared(command, permissions)},
         )
 
-    return await world.reads(look)
+    return await world.reads(read)
 
 
-def _declared(command: type[Command], rights: set[Permission]) -> bool:
-    return command.permission in rights or (
+def _declared(command: type[Command], permissions: set[Permission]) -> bool:
+    return command.permission in permissions or (
         command.scope not in (Scope.GROUP, Scope.OWN) and command.permission.of_people
     )
 
@@ -87,8 +87,8 @@ async def test_who_waits_to_be_let_in_may_do_what_anybody_may(world: World) -> N
     assert (await ana.says('/group create "Tea"')).ok
     assert (await ana.says("/group set joining:approved")).ok
     assert "asked to let you in" in (await eve.says("/join civil society")).text
-    may, declared = await allowed(world, eve.request("/help"), FREE)
-    assert may == declared
+    permitted, declared = await allowed(world, eve.request("/help"), FREE)
+    assert permitted == declared
     await ana.says('/poll "Tea?"')
     assert (await eve.says('/object P-1 "Too hot" kind:concern')).ok, "as everybody who reads it"
     for line in ("/member list", "/vote P-1 yes", '/object P-1 "Too hot"'):
@@ -101,14 +101,14 @@ async def test_who_waits_to_be_let_in_may_do_what_anybody_may(world: World) -> N
 async def test_an_administrator_frees_a_channel_and_appoints_a_coordinator(world: World) -> None:
     ana, boss = world.people("ana", "boss")
     assert (await ana.says('/group create "Tea"')).ok
-    asked = boss.request("/help")
-    asked = replace(asked, known=replace(asked.known, administrator=True))
-    may, declared = await allowed(world, asked, FREE)
-    assert may == declared | ADMINISTERS
+    request = boss.request("/help")
+    request = replace(request, known=replace(request.known, administrator=True))
+    permitted, declared = await allowed(world, request, FREE)
+    assert permitted == declared | ADMINISTERS
 
 
 async def test_staff_facilitate_and_coordinate_without_a_vote(world: World) -> None:
-    """They are on no roll, in no quorum and in no rotation."""
+    """Staff are not on the voter roll, in the quorum or in rotations."""
     sec, ana, ben = world.people("sec", "ana", "ben")
     assert (await sec.says('/group create "Tea"')).ok
     assert (await sec.says("/member role @sec coordinator vote:no")).ok

@@ -1,4 +1,4 @@
-"""Languages: translations, plural forms, directions, and which language somebody means."""
+"""Tests for translations, plural forms, writing direction and language lookup."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def said(words: LazyText, reader: UserLocale = ENGLISH) -> str:
 
 @pytest.fixture
 def catalogues(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A folder of our own for catalogues, instead of the one in `commands`."""
+    """A temporary directory that replaces the project's catalogues."""
     monkeypatch.setattr(catalog, "FOLDER", tmp_path)
     return tmp_path
 
@@ -70,13 +70,11 @@ def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path
         catalogues,
         "ar",
         "nplurals=1; plural=0",
-        'msgid "{who}: {typed}. Try {code}."\nmsgstr "{typed} :{who}. {code} جرّب."\n',
+        'msgid "{who}: {raw}. Try {code}."\nmsgstr "{raw} :{who}. {code} جرّب."\n',
     )
-    text = Text("{who}: {typed}. Try {code}.", who="سلمى", typed="123 نعم", code=Code("/poll show P-1"))
+    text = Text("{who}: {raw}. Try {code}.", who="سلمى", raw="123 نعم", code=Code("/poll show P-1"))
     assert said(text, ARABIC) == "123 نعم :سلمى. \u2068/poll show P-1\u2069 جرّب."
-    named = Text(
-        "{who}: {typed}. Try {code}.", who=AccountRef("console", "", "ana"), typed="yes", code=Code("1")
-    )
+    named = Text("{who}: {raw}. Try {code}.", who=AccountRef("console", "", "ana"), raw="yes", code=Code("1"))
     assert said(named, ARABIC) == "\u2068yes\u2069 :\u2068@ana\u2069. 1 جرّب."
     assert said(Text("{both}", both=join_and(1, 2)), ARABIC) == "1 و2"
     assert said(Text("{left}", left=timedelta(days=2)), ARABIC) == "خلال يومين"
@@ -109,16 +107,16 @@ def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path
 def test_plural_forms(
     catalogues: Path, language: str, forms: str, body: list[str], expected: dict[int, str]
 ) -> None:
-    entries = "".join(f'msgstr[{place}] "{form}"\n' for place, form in enumerate(body))
+    entries = "".join(f'msgstr[{index}] "{form}"\n' for index, form in enumerate(body))
     catalogue(catalogues, language, forms, f'msgid "{{n}} ballot"\nmsgid_plural "{{n}} ballots"\n{entries}')
-    written = {n: said(Plural("{n} ballot", "{n} ballots", n=n), UserLocale(language)) for n in expected}
-    assert written == expected
+    formatted = {n: said(Plural("{n} ballot", "{n} ballots", n=n), UserLocale(language)) for n in expected}
+    assert formatted == expected
 
 
 def test_english_plurals() -> None:
     numbers = (0, 1, 2, -1, 1000)
-    written = [said(Plural("{n} ballot of {who}", "{n} ballots of {who}", n=n, who="Ana")) for n in numbers]
-    assert written == [
+    formatted = [said(Plural("{n} ballot of {who}", "{n} ballots of {who}", n=n, who="Ana")) for n in numbers]
+    assert formatted == [
         f"{n} of Ana" for n in ("0 ballots", "1 ballot", "2 ballots", "-1 ballots", "1,000 ballots")
     ]
 
@@ -151,7 +149,7 @@ def test_a_translation_with_other_placeholders_is_not_used(
 
 
 @each_row(
-    ("typed", "language"),
+    ("raw", "language"),
     [
         ("fr", "fr"),
         ("FR", "fr"),
@@ -177,8 +175,8 @@ def test_a_translation_with_other_placeholders_is_not_used(
         ("f" * 100_000, None),
     ],
 )
-def test_languages_as_people_type_them(typed: str, language: str | None) -> None:
-    assert catalog.find_language(typed) == language
+def test_languages_as_people_type_them(raw: str, language: str | None) -> None:
+    assert catalog.find_language(raw) == language
 
 
 def test_the_languages_that_we_speak() -> None:
@@ -234,8 +232,8 @@ def test_each_language_has_its_own_dates_and_places(
     catalogues: Path, language: str, short: str, month: str, city: str
 ) -> None:
     catalogue(catalogues, language, "nplurals=1; plural=0", "")
-    at = datetime(2026, 12, 8, 12, tzinfo=UTC)
-    assert said(Text("{at}", at=ShortDateTime(at)), UserLocale(language, "UTC", at)) == short
+    instant = datetime(2026, 12, 8, 12, tzinfo=UTC)
+    assert said(Text("{at}", at=ShortDateTime(instant)), UserLocale(language, "UTC", instant)) == short
     assert catalog.day_and_month(date(2026, 2, 1), language) == month
     assert said(Text("{city}", city=TimezoneCity("America/Mexico_City")), UserLocale(language)) == city
 

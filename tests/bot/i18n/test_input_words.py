@@ -1,4 +1,4 @@
-"""What people type in other languages, and when their tables are read."""
+"""Tests for keywords in other languages, and for the lazy loading of their vocabularies."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ OTHERS = input_words.known()[1:]
 
 
 @pytest.mark.parametrize(
-    ("typed", "told"),
+    ("text", "expected"),
     [
         ("remind me friday to call the bank", ()),
         ("remind moi vendredi", ("fr",)),
@@ -33,17 +33,21 @@ OTHERS = input_words.known()[1:]
         ("明天", ("zh",)),
     ],
 )
-def test_the_words_of_a_line_tell_its_language(typed: str, told: tuple[str, ...]) -> None:
-    assert input_words.told_by(typed) == told
+def test_the_words_of_a_line_tell_its_language(text: str, expected: tuple[str, ...]) -> None:
+    assert input_words.told_by(text) == expected
 
 
 def test_no_english_text_is_taken_for_another_language() -> None:
     with (catalog.FOLDER / "fr" / catalog.FILE).open("rb") as file:
         english = [
-            text for each in read_po(file) for text in ([each.id] if isinstance(each.id, str) else each.id)
+            text
+            for message in read_po(file)
+            for text in ([message.id] if isinstance(message.id, str) else message.id)
         ]
-    taken = {text: told for text in english if (told := input_words.told_by(re.sub(r"\{.*?\}", "", text)))}
-    assert not taken
+    misdetected = {
+        text: detected for text in english if (detected := input_words.told_by(re.sub(r"\{.*?\}", "", text)))
+    }
+    assert not misdetected
 
 
 def test_a_table_is_read_when_somebody_types_in_its_language() -> None:
@@ -68,13 +72,14 @@ def test_no_translated_name_means_two_commands(language: str) -> None:
     paths = {name: path for path, signature in PARSER.signatures.items() for name in map_names(signature)}
     prefixes = {"", *(name.rpartition(" ")[0] for name in paths)}
     ambiguous = {
-        f"{prefix} {word}": meant
+        f"{prefix} {word}": commands
         for word, english in input_words.vocabulary(language).english.items()
         for prefix in prefixes
-        if len(meant := {paths.get(f"{prefix} {each}".strip()) for each in english} - {None}) > 1
+        if len(commands := {paths.get(f"{prefix} {keyword}".strip()) for keyword in english} - {None}) > 1
     }
-    # "To" a person and "until" a date are one word in many languages. The wrong one is a usage error.
-    assert {line: meant for line, meant in ambiguous.items() if meant not in TO_OR_UNTIL} == {}
+    # Many languages have one word for "to" (a person) and "until" (a date). Choosing the wrong command only
+    # causes a usage error.
+    assert {line: commands for line, commands in ambiguous.items() if commands not in TO_OR_UNTIL} == {}
 
 
 @pytest.mark.parametrize(
@@ -99,16 +104,16 @@ def test_every_language_has_both_sentences(language: str, reminder: str, action:
 
 
 def test_weekends_are_those_of_the_country() -> None:
-    """Babel knows them. Where only Sunday is free, offices are closed on Saturday, too."""
+    """Countries where only Sunday is a day off use the default, because offices also close on Saturday."""
     names = Locale("en").territories
-    found = set()
+    checked = set()
     # All languages of a country have the same weekend. English is the quickest to load.
     english_last = sorted(localedata.locale_identifiers(), key=lambda name: (name.startswith("en_"), name))
-    for where in map(Locale.parse, {parse_locale(name)[1]: name for name in english_last}.values()):
-        free = {*range(where.weekend_start, where.weekend_end + 1)}
-        if where.territory and 4 in free:
-            zone = chosen_zone(names[where.territory]) or ""
-            assert get_weekend_days(zone) == free, where.territory
-            found.add(zone)
-    assert found == {*WEEKENDS}
+    for locale in map(Locale.parse, {parse_locale(name)[1]: name for name in english_last}.values()):
+        weekend = {*range(locale.weekend_start, locale.weekend_end + 1)}
+        if locale.territory and 4 in weekend:
+            timezone = chosen_zone(names[locale.territory]) or ""
+            assert get_weekend_days(timezone) == weekend, locale.territory
+            checked.add(timezone)
+    assert checked == {*WEEKENDS}
     assert get_weekend_days("Europe/Paris") == USUAL_WEEKEND

@@ -1,4 +1,4 @@
-"""A platform is away: it is closed, and no message is given up."""
+"""Platform outages: delivery pauses, and no message becomes a dead letter."""
 
 from __future__ import annotations
 
@@ -24,22 +24,22 @@ async def present(post: Post) -> list[Outage]:
 async def test_it_is_asked_after_longer_and_longer_pauses(post: Post) -> None:
     post.gateway.down = away()
     await post.says("ready")
-    pauses = []
+    delays = []
     for _ in range(10):
         await post.after(0)
         (outage,) = await present(post)
-        pauses.append((outage.until - outage.tried_at).total_seconds())
+        delays.append((outage.until - outage.tried_at).total_seconds())
         post.clock.move_to(outage.until)
-    assert pauses == [2, 4, 8, 16, 32, 64, 128, 256, 300, 300]
+    assert delays == [2, 4, 8, 16, 32, 64, 128, 256, 300, 300]
     assert len(post.gateway.tries) == 1, "it is asked, and nothing is sent in vain"
     assert (await present(post))[0].since == START
 
 
-@pytest.mark.parametrize("fate", DeliveryOutcome)
-async def test_after_days_everything_is_said_once(post: Post, fate: DeliveryOutcome) -> None:
+@pytest.mark.parametrize("outcome", DeliveryOutcome)
+async def test_after_days_everything_is_said_once(post: Post, outcome: DeliveryOutcome) -> None:
     await post.card()
     await post.after(0)
-    post.gateway.down = away(fate)
+    post.gateway.down = away(outcome)
     await post.card()
     await post.after(600)
     for subject in ("one", "two", "three"):
@@ -54,9 +54,9 @@ async def test_after_days_everything_is_said_once(post: Post, fate: DeliveryOutc
     assert await post.parked() == []
     assert await present(post) == []
     assert post.gateway.edits == ["Cups on the shelf: 5"]
-    shelf, *said = post.gateway.posted
-    assert shelf == "Cups on the shelf: 1"
-    assert sorted(said) == [
+    card, *messages = post.gateway.posted
+    assert card == "Cups on the shelf: 1"
+    assert sorted(messages) == [
         "Tea! alone",
         "While I could not post here:\n\nTea! one\n\nTea! two\n\nTea! three",
     ]

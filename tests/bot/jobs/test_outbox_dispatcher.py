@@ -1,4 +1,4 @@
-"""The dispatcher: what was promised is said, once, in order, however the platform fails."""
+"""The outbox dispatcher delivers each message once and in order, however the platform fails."""
 
 from __future__ import annotations
 
@@ -24,22 +24,22 @@ BROKEN = RuntimeError("the vendor's library stumbled")
 SILENT = TimeoutError()
 
 
-# Trying again
+# Retries
 
 
 @pytest.mark.logs_errors("message_error")
 async def test_it_is_tried_again_with_longer_and_longer_pauses(post: Post) -> None:
     post.gateway.fails(refused(), refused(), BROKEN)
     await post.says("ready")
-    pauses = []
+    delays = []
     for _ in range(3):
         before = post.clock.now()
         await post.room.scheduler.run_pending()
         due = await post.room.scheduler.find_next_due()
         assert due is not None
-        pauses.append((due - before).total_seconds())
+        delays.append((due - before).total_seconds())
         post.clock.move_to(due)
-    assert pauses == [2, 4, 8]
+    assert delays == [2, 4, 8]
     await post.after(0)
     assert post.gateway.posted == ["Tea! ready"]
     assert await post.room.scheduler.find_next_due() is None
@@ -78,11 +78,11 @@ async def test_a_rate_limit_holds_its_channel_for_as_long_as_it_says_and_no_othe
 
 
 async def test_what_a_platform_asks_for_counts_from_when_it_does(post: Post) -> None:
-    async def slowly(channel: ChannelRef) -> None:
+    async def advance_clock(channel: ChannelRef) -> None:
         post.gateway.meanwhile = None
         post.clock.move(timedelta(seconds=10))
 
-    post.gateway.meanwhile = slowly
+    post.gateway.meanwhile = advance_clock
     post.gateway.fails(refused(retry_after=5))
     await post.says("ready")
     await post.says("ready too")
@@ -144,35 +144,35 @@ async def test_in_a_channel_the_order_of_the_promises_is_kept(post: Post) -> Non
         await post.says(str(number), channel="main" if number % 2 else "kitchen")
     post.gateway.fails(refused(retry_after=3), channel="kitchen")
     await post.after(10)
-    said = [int(text.removeprefix("Tea! ")) for text in post.gateway.posted]
-    assert [number for number in said if number % 2] == list(range(1, 50, 2))
-    assert [number for number in said if not number % 2] == list(range(0, 50, 2))
+    sent = [int(text.removeprefix("Tea! ")) for text in post.gateway.posted]
+    assert [number for number in sent if number % 2] == list(range(1, 50, 2))
+    assert [number for number in sent if not number % 2] == list(range(0, 50, 2))
 
 
 async def test_a_slow_channel_holds_up_no_other_and_keeps_its_order(
     post: Post, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(outbox_dispatcher, "SLOW_BATCH_SECONDS", 0.01)
-    hanging, arrived, go = asyncio.Event(), asyncio.Event(), asyncio.Event()
+    hanging, arrived, resume = asyncio.Event(), asyncio.Event(), asyncio.Event()
 
     async def meanwhile(channel: ChannelRef) -> None:
         if channel.channel == "quick":
             arrived.set()
         elif not hanging.is_set():
             hanging.set()
-            await go.wait()
+            await resume.wait()
 
     post.gateway.meanwhile = meanwhile
     await post.says("first", channel="slow")
-    ticking = asyncio.ensure_future(post.room.scheduler.run_pending())
+    running = asyncio.ensure_future(post.room.scheduler.run_pending())
     await asyncio.wait_for(hanging.wait(), PATIENCE)
-    later = [str(number) for number in range(30)]  # More than are taken at once.
+    later = [str(number) for number in range(30)]  # More than one batch.
     for subject in later:
         await post.says(subject, channel="slow")
     await post.says("other", channel="quick")
     await asyncio.wait_for(arrived.wait(), PATIENCE)
-    go.set()
-    await asyncio.wait_for(ticking, PATIENCE)
+    resume.set()
+    await asyncio.wait_for(running, PATIENCE)
     assert post.gateway.posted == [f"Tea! {subject}" for subject in ("other", "first", *later)]
 
 
@@ -256,17 +256,17 @@ async def test_a_message_is_not_rendered_before_its_conversation_can_be_opened(p
 
 
 async def test_a_slow_channel_keeps_its_order_when_leases_run_out(post: Post) -> None:
-    async def slowly(channel: ChannelRef) -> None:
+    async def advance_clock(channel: ChannelRef) -> None:
         post.clock.move(timedelta(seconds=10))
 
-    post.gateway.meanwhile = slowly
+    post.gateway.meanwhile = advance_clock
     for number in range(2 * BATCH_SIZE):
         await post.says(str(number))
     await post.after(0)
     assert post.gateway.posted == [f"Tea! {number}" for number in range(2 * BATCH_SIZE)]
 
 
-# What nobody knows
+# Unknown delivery outcomes
 
 
 async def test_what_arrived_although_nobody_knew_is_found_and_not_repeated(post: Post) -> None:
@@ -293,12 +293,12 @@ async def test_what_got_lost_is_looked_for_and_said_once(post: Post) -> None:
     await post.says("ready")
     await post.after(60)
     assert post.gateway.posted == ["Tea! ready"]
-    # From the first try on, since that is the one that may have arrived.
+    # The search starts at the first attempt, because that one may have arrived.
     assert post.gateway.looked == [START, START]
 
 
 async def test_a_doubt_stays_until_it_is_settled(post: Post) -> None:
-    # It arrived, the next try is refused, and only then can it be looked for: still not repeated.
+    # The message arrives, the retry fails, and only then does searching become possible.
     post.gateway.fails(Arrived())
     post.gateway.searchable = False
     await post.says("ready", kind="tea rumour")
@@ -332,8 +332,8 @@ async def test_where_it_cannot_be_looked_for_the_message_says_that_it_may_be_a_r
     post.gateway.fails(Vanished())
     await post.says("ready", kind="tea rumour")
     await post.after(60)
-    (said,) = post.gateway.posted
-    assert said.startswith("Tea! ready\nThis may be a repeat")
+    (sent,) = post.gateway.posted
+    assert sent.startswith("Tea! ready\nThis may be a repeat")
 
 
 async def test_where_it_cannot_be_looked_for_and_must_not_be_repeated_it_is_parked(post: Post) -> None:
@@ -342,13 +342,13 @@ async def test_where_it_cannot_be_looked_for_and_must_not_be_repeated_it_is_park
     await post.says("ready", kind="tea secret")
     await post.after(60)
     assert post.gateway.posted == []
-    ((subject, why),) = await post.parked()
-    assert (subject, why) == ("ready", DeliveryFailure.DOUBTFUL)
+    ((subject, reason),) = await post.parked()
+    assert (subject, reason) == ("ready", DeliveryFailure.DOUBTFUL)
 
 
 async def test_a_platform_that_never_answers_is_not_waited_for(post: Post) -> None:
     room = post.room
-    room.scheduler._dispatcher = OutboxDispatcher(  # with less patience than it has
+    room.scheduler._dispatcher = OutboxDispatcher(  # with a shorter timeout
         room.registry,
         room.store,
         room.jobs,
@@ -365,20 +365,20 @@ async def test_a_platform_that_never_answers_is_not_waited_for(post: Post) -> No
 
 
 async def test_what_was_being_sent_at_a_crash_is_doubtful_and_not_repeated(post: Post) -> None:
-    on_its_way = asyncio.Event()
+    in_flight = asyncio.Event()
 
     async def meanwhile(channel: ChannelRef) -> None:
-        on_its_way.set()
+        in_flight.set()
         post.gateway.meanwhile = None
         if channel.channel == "main":
             await asyncio.Event().wait()
 
     post.gateway.meanwhile = meanwhile
     await post.says("ready")
-    ticking = asyncio.ensure_future(post.room.scheduler.run_pending())
-    await on_its_way.wait()
-    ticking.cancel()
-    await asyncio.gather(ticking, return_exceptions=True)
+    running = asyncio.ensure_future(post.room.scheduler.run_pending())
+    await in_flight.wait()
+    running.cancel()
+    await asyncio.gather(running, return_exceptions=True)
     post.clock.move(timedelta(hours=1))
     await post.restarts()
     await post.after(0)
@@ -405,23 +405,23 @@ async def test_what_was_posted_but_could_not_be_noted_is_not_repeated(post: Post
 
 @pytest.mark.logs_errors("message_error")
 async def test_when_only_noting_it_failed_it_is_looked_for(post: Post) -> None:
-    def clash(tx: UnitOfWork) -> None:
+    def fail(tx: UnitOfWork) -> None:
         raise LookupError("the note could not be written")
 
-    kept = post.room.jobs.mark_sent
+    original = post.room.jobs.mark_sent
 
-    async def noting(*args: object) -> None:
-        post.room.jobs.mark_sent = kept  # type: ignore[method-assign]
-        await post.room.store.write(clash)
+    async def fail_once(*args: object) -> None:
+        post.room.jobs.mark_sent = original  # type: ignore[method-assign]
+        await post.room.store.write(fail)
 
-    post.room.jobs.mark_sent = noting  # type: ignore[method-assign,assignment]
+    post.room.jobs.mark_sent = fail_once  # type: ignore[method-assign,assignment]
     await post.says("ready")
     await post.after(60)
     assert post.gateway.posted == ["Tea! ready"]
     assert len(post.gateway.looked) == 1
 
 
-# Nothing to say, or no way to say it
+# Messages that cannot be rendered or sent
 
 
 async def test_what_there_is_no_need_to_say_any_more_is_dropped(post: Post) -> None:
@@ -515,7 +515,7 @@ async def test_an_edit_that_fails_is_tried_again_with_what_is_true_then(post: Po
     await post.card()
     await post.after(60)
     assert post.gateway.edits == ["Cups on the shelf: 3"]
-    assert post.gateway.looked == []  # an edit can be repeated
+    assert post.gateway.looked == []  # Edits are idempotent.
 
 
 async def test_a_card_that_arrived_although_nobody_knew_shows_what_is_true_now(post: Post) -> None:

@@ -1,4 +1,4 @@
-"""The scheduler runs timers on time and in order, whatever fails or comes late."""
+"""The scheduler runs jobs on time and in order, despite failures and downtime."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.support.harness import PATIENCE, START, Actor, World
 
 
 async def kitchen(world: World) -> Actor:
-    """A tea house with three cups."""
+    """Create a group with three cups and return its founder."""
     (ana,) = world.people("ana")
     await ana.says("/tea house Ceylon")
     for _ in range(3):
@@ -34,17 +34,17 @@ async def kitchen(world: World) -> Actor:
 
 
 async def struck(world: World) -> list[tuple[str, str, timedelta]]:
-    """What the clock did: what, for which cup, how long after the start."""
+    """List the kind, the cup and the time since the start of each job that has run."""
 
-    def look(tx: UnitOfWork) -> list[tuple[str, str, timedelta]]:
-        found = audit.entries(tx, 1)
+    def read(tx: UnitOfWork) -> list[tuple[str, str, timedelta]]:
+        entries = audit.entries(tx, 1)
         return [
             (entry.kind, entry.subject, entry.at - START)
-            for entry in found
+            for entry in entries
             if entry.kind in ("tea.whistle", "tea.rattle")
         ]
 
-    return await world.reads(look)
+    return await world.reads(read)
 
 
 MINUTE = timedelta(minutes=1)
@@ -59,25 +59,25 @@ async def test_what_is_due_is_done_at_its_own_moment_in_order(tearoom: World) ->
     assert await struck(tearoom) == []
     await tearoom.passes(minutes=119)
     assert await struck(tearoom) == []
-    heard = await tearoom.passes(days=1)
+    result = await tearoom.passes(days=1)
     assert await struck(tearoom) == [
         ("tea.whistle", "C-1", 2 * HOUR),
         ("tea.whistle", "C-3", 2 * HOUR),
         ("tea.whistle", "C-2", 3 * HOUR),
     ]
-    assert len(heard.posts) == 3
+    assert len(result.posts) == 3
 
 
 async def test_many_at_once_are_all_done(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def promise(tx: UnitOfWork) -> None:
+    def schedule_jobs(tx: UnitOfWork) -> None:
         for number in range(130):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
 
-    await tearoom.app.store.write(promise)
+    await tearoom.app.store.write(schedule_jobs)
     await tearoom.passes(hours=2)
-    times = [at for _, _, at in await struck(tearoom)]
+    times = [offset for _, _, offset in await struck(tearoom)]
     assert len(times) == 130
     assert times == sorted(times)
     assert await tearoom.app.scheduler.find_next_due() is None
@@ -88,13 +88,13 @@ async def test_many_that_wait_for_us_are_done_in_order_too(tearoom: World) -> No
     for _ in range(67):
         await tearoom.sends(ana.request("/tea cup"))
 
-    def promise(tx: UnitOfWork) -> None:
+    def schedule_jobs(tx: UnitOfWork) -> None:
         for number in range(1, 71):
             outbox.schedule_job(
                 tx, "tea whistle", f"cup1x{number}", START + HOUR - number * timedelta(seconds=1)
             )
 
-    await tearoom.app.store.write(promise)
+    await tearoom.app.store.write(schedule_jobs)
     await asleep(tearoom, days=1)
     await tearoom.app.scheduler.run_pending()
     assert [cup for _, cup, _ in await struck(tearoom)] == [f"C-{number}" for number in range(70, 0, -1)]
@@ -103,11 +103,11 @@ async def test_many_that_wait_for_us_are_done_in_order_too(tearoom: World) -> No
 async def test_a_stop_waits_for_what_was_begun_and_not_for_all_that_is_due(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def promise(tx: UnitOfWork) -> None:
+    def schedule_jobs(tx: UnitOfWork) -> None:
         for number in range(130):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
 
-    await tearoom.app.store.write(promise)
+    await tearoom.app.store.write(schedule_jobs)
     tearoom.stage.clock.move(2 * HOUR)
     running = asyncio.ensure_future(tearoom.app.scheduler.run_due_timers())
     await asyncio.sleep(0)
@@ -150,11 +150,11 @@ async def test_urgent_timers_run_before_older_ones_of_lower_priority(tearoom: Wo
     assert [cup for _, cup, _ in await struck(tearoom)] == ["C-3", "C-2", "C-1"]
 
 
-# Late
+# Misfires
 
 
 async def asleep(world: World, **by: float) -> None:
-    """The bot is down while time passes."""
+    """Stop the bot, advance the clock and start the bot again."""
     await world.stage.close()
     world.stage.clock.move(timedelta(**by))
     await world.stage.open()
@@ -179,7 +179,7 @@ async def test_what_is_worse_than_silence_when_late_is_not_done(
     with caplog.at_level(logging.WARNING):
         await tearoom.app.scheduler.run_pending()
     assert bool(await struck(tearoom)) == done
-    assert ("too late" in caplog.text) != done  # nothing is left out silently
+    assert ("too late" in caplog.text) != done  # A skipped job is always logged.
     assert await tearoom.app.scheduler.find_next_due() is None
 
 
@@ -193,7 +193,7 @@ async def test_what_became_due_while_we_were_down_is_done_in_the_order_of_its_mo
     assert [cup for _, cup, _ in await struck(tearoom)] == ["C-2", "C-3", "C-1"]
 
 
-# What fails
+# Failures
 
 
 @pytest.mark.logs_errors("timer_failed")
@@ -242,7 +242,7 @@ async def test_a_fault_leaves_nothing_half_done(tearoom: World) -> None:
     assert await tearoom.reads(lambda tx: audit.get_head(tx, 1)) == before
 
 
-# Moments are instants
+# Daylight saving time
 
 DST = [
     datetime(2027, 3, 28, 0, 59, 59, tzinfo=UTC),
@@ -256,24 +256,24 @@ DST = [
 async def test_summer_time_means_nothing_to_a_timer(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def promise(tx: UnitOfWork) -> None:
+    def schedule_jobs(tx: UnitOfWork) -> None:
         for moment in reversed(DST):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", moment)
 
-    await tearoom.app.store.write(promise)
+    await tearoom.app.store.write(schedule_jobs)
     assert await tearoom.reads(lambda tx: sample_feature.timers_due(tx, "tea whistle", "cup1x1")) == DST
     await tearoom.passes_until(datetime(2028, 1, 1, tzinfo=UTC))
-    assert [START + at for _, _, at in await struck(tearoom)] == DST
+    assert [START + offset for _, _, offset in await struck(tearoom)] == DST
 
 
 # Under APScheduler, on the system clock
 
 
 @pytest.fixture
-async def clockwork(
+async def running_bot(
     story_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[tuple[sample_feature.TeaRoom, Faulty]]:
-    """A bot whose jobs run by themselves, and only when they are moved forward. It has posted its first card."""
+    """A bot whose APScheduler jobs run only when they are brought forward. It has posted its first card."""
     monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
     monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 3600)
     gateway = Faulty()
@@ -317,12 +317,12 @@ def block_platform(gateway: Faulty, platform: str) -> tuple[asyncio.Event, async
     return hanging, resume
 
 
-async def test_jobs_have_names_and_triggers(clockwork: tuple[sample_feature.TeaRoom, Faulty]) -> None:
-    apscheduler = clockwork[0].scheduler.apscheduler
+async def test_jobs_have_names_and_triggers(running_bot: tuple[sample_feature.TeaRoom, Faulty]) -> None:
+    apscheduler = running_bot[0].scheduler.apscheduler
     assert apscheduler is not None
     jobs = apscheduler.get_jobs()
     assert {job.id: str(job.trigger) for job in jobs} == {
-        "run_due_timers": "interval[1:00:00]",
+        "run_due_jobs": "interval[1:00:00]",
         "dispatch_outbox:console": "interval[1:00:00]",
         "dispatch_outbox:other": "interval[1:00:00]",
         "recover_leases": "interval[1:00:00]",
@@ -332,9 +332,9 @@ async def test_jobs_have_names_and_triggers(clockwork: tuple[sample_feature.TeaR
 
 
 async def test_a_job_is_moved_forward_to_the_next_timer(
-    clockwork: tuple[sample_feature.TeaRoom, Faulty],
+    running_bot: tuple[sample_feature.TeaRoom, Faulty],
 ) -> None:
-    room, gateway = clockwork
+    room, gateway = running_bot
     due = SystemClock().now() + timedelta(milliseconds=300)
     await room.store.write(lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x1", due))
     await wait_for_post(gateway, "Tea! cup1x1")
@@ -342,18 +342,18 @@ async def test_a_job_is_moved_forward_to_the_next_timer(
 
 
 async def test_a_retry_that_a_running_job_schedules_is_not_skipped(
-    clockwork: tuple[sample_feature.TeaRoom, Faulty],
+    running_bot: tuple[sample_feature.TeaRoom, Faulty],
 ) -> None:
-    room, gateway = clockwork
+    room, gateway = running_bot
     gateway.fails(refused(retry_after=1))
     await enqueue(room, "ready")
     await wait_for_post(gateway, "Tea! ready")
 
 
 async def test_a_hanging_platform_delays_neither_timers_nor_other_platforms(
-    clockwork: tuple[sample_feature.TeaRoom, Faulty],
+    running_bot: tuple[sample_feature.TeaRoom, Faulty],
 ) -> None:
-    room, gateway = clockwork
+    room, gateway = running_bot
     hanging, resume = block_platform(gateway, "other")
     await enqueue(room, "stuck", "other")
     await asyncio.wait_for(hanging.wait(), PATIENCE)
@@ -365,9 +365,9 @@ async def test_a_hanging_platform_delays_neither_timers_nor_other_platforms(
 
 
 async def test_a_flood_of_timers_does_not_delay_messages(
-    clockwork: tuple[sample_feature.TeaRoom, Faulty],
+    running_bot: tuple[sample_feature.TeaRoom, Faulty],
 ) -> None:
-    room, gateway = clockwork
+    room, gateway = running_bot
     now = SystemClock().now()
 
     def flood(tx: UnitOfWork) -> None:
@@ -398,9 +398,9 @@ async def test_the_interval_finds_work_that_nobody_announced(
 
 
 async def test_stopping_finishes_the_message_that_is_being_sent(
-    clockwork: tuple[sample_feature.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
+    running_bot: tuple[sample_feature.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
 ) -> None:
-    room, gateway = clockwork
+    room, gateway = running_bot
     hanging, resume = block_platform(gateway, "console")
     await enqueue(room, "ready")
     await asyncio.wait_for(hanging.wait(), PATIENCE)
@@ -418,9 +418,9 @@ async def test_stopping_finishes_the_message_that_is_being_sent(
 
 @pytest.mark.logs_errors("apscheduler.executors.default", "job_failed")
 async def test_a_failed_job_is_logged_and_stays_scheduled(
-    clockwork: tuple[sample_feature.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
+    running_bot: tuple[sample_feature.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
 ) -> None:
-    room, _ = clockwork
+    room, _ = running_bot
     apscheduler, failed = room.scheduler.apscheduler, asyncio.Event()
     assert apscheduler is not None
     apscheduler.add_listener(lambda event: failed.set(), EVENT_JOB_ERROR)

@@ -1,5 +1,7 @@
-"""A record as outsiders have it: whoever forges one, also with all fingerprints computed anew, is found out by what
-people kept."""
+"""Verification of exported audit logs.
+
+An earlier export or hash exposes a forgery, even if all of its hashes were recomputed.
+"""
 
 from __future__ import annotations
 
@@ -16,13 +18,13 @@ from bot.models import audit_chain, audit_export
 from tests.support.harness import START
 
 SHOWN = (1, 2, 4, 6, 7)
-"""Entries that everybody may read. Of the others there is only the digest."""
+"""Sequence numbers of the public entries. Only the digests of the others are exported."""
 Entries = list[Any]
 
 
 def entry(seq: int, said: str = "") -> dict[str, Any]:
-    at = audit_chain.format_timestamp(START + timedelta(days=seq))
-    return {"seq": seq, "at": at, "said": said or f"no. {seq}", "salt": "x"}
+    timestamp = audit_chain.format_timestamp(START + timedelta(days=seq))
+    return {"seq": seq, "at": timestamp, "said": said or f"no. {seq}", "salt": "x"}
 
 
 def hidden(each: Any) -> str:
@@ -30,19 +32,19 @@ def hidden(each: Any) -> str:
 
 
 def original() -> Entries:
-    return [each if each["seq"] in SHOWN else hidden(each) for each in map(entry, range(1, 9))]
+    return [item if item["seq"] in SHOWN else hidden(item) for item in map(entry, range(1, 9))]
 
 
 def hashes(entries: Entries) -> list[str]:
-    before, found = audit_chain.GENESIS_HASH, []
-    for each in entries:
-        before = audit_chain.link(before, hidden(each))
-        found.append(before)
-    return found
+    previous, chain = audit_chain.GENESIS_HASH, []
+    for item in entries:
+        previous = audit_chain.link(previous, hidden(item))
+        chain.append(previous)
+    return chain
 
 
 def file(folder: Path, entries: Entries, name: str = "record.json", head: str = "") -> str:
-    """A file whose fingerprint fits, unless another one is given."""
+    """Write an export and return its path. Its head hash is correct unless `head` is given."""
     path = folder / name
     path.write_text(
         json.dumps({"group": "Tea", "fingerprint": head or hashes(entries)[-1], "entries": entries})
@@ -51,7 +53,7 @@ def file(folder: Path, entries: Entries, name: str = "record.json", head: str = 
 
 
 def renumbered(entries: Entries) -> Entries:
-    return [{**each, "seq": seq} if isinstance(each, dict) else each for seq, each in enumerate(entries, 1)]
+    return [{**item, "seq": seq} if isinstance(item, dict) else item for seq, item in enumerate(entries, 1)]
 
 
 def changed(entries: Entries) -> Entries:
@@ -69,10 +71,12 @@ FORGED: dict[str, tuple[Callable[[Entries], Entries], str]] = {
 }
 
 
-@pytest.mark.parametrize("how", FORGED)
-def test_a_forged_record_is_found_out(how: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize("forgery", FORGED)
+def test_a_forged_record_is_found_out(
+    forgery: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     entries = original()
-    forge, where = FORGED[how]
+    forge, where = FORGED[forgery]
     older, forged = file(tmp_path, entries, "older.json"), file(tmp_path, forge(entries))
     assert main(["verify", forged]) == 0, "alone, a clever forgery fits together"
     assert "only a fingerprint tells that you kept" in capsys.readouterr().out
@@ -81,31 +85,31 @@ def test_a_forged_record_is_found_out(how: str, tmp_path: Path, capsys: pytest.C
     for seen in (f"8-{hashes(entries)[-1]}", hashes(entries)[-1]):
         assert main(["verify", forged, "--seen", seen]) == 1
         assert "Changed: " in capsys.readouterr().out
-    careless = file(tmp_path, forge(entries), head=hashes(entries)[-1])
-    assert main(["verify", careless]) == 1, "with the old fingerprint it does not even fit together"
+    stale_head = file(tmp_path, forge(entries), head=hashes(entries)[-1])
+    assert main(["verify", stale_head]) == 1, "with the old fingerprint it does not even fit together"
 
 
 def test_what_could_be_read_and_is_hidden_now_is_told(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     entries = original()
-    less = [*entries[:3], hidden(entries[3]), *entries[4:]]
-    older, now = file(tmp_path, entries, "older.json"), file(tmp_path, less)
-    assert main(["verify", now, older]) == 1
+    redacted = [*entries[:3], hidden(entries[3]), *entries[4:]]
+    older, current = file(tmp_path, entries, "older.json"), file(tmp_path, redacted)
+    assert main(["verify", current, older]) == 1
     assert "Changed: entry 4 could be read, and is hidden now." in capsys.readouterr().out
-    assert main(["verify", older, now]) == 0, "more to read is no change"
+    assert main(["verify", older, current]) == 0, "more to read is no change"
 
 
 def test_a_record_that_grew_is_unchanged(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     entries = original()
-    older, now = file(tmp_path, entries[:6], "older.json"), file(tmp_path, entries)
+    older, current = file(tmp_path, entries[:6], "older.json"), file(tmp_path, entries)
     seen = f"6-{hashes(entries)[5]}"
-    for kept in ([older], ["--seen", seen], ["--seen", f"https://example.org/tea/record#{seen}"]):
-        assert main(["verify", now, *kept]) == 0
+    for evidence in ([older], ["--seen", seen], ["--seen", f"https://example.org/tea/record#{seen}"]):
+        assert main(["verify", current, *evidence]) == 0
         assert capsys.readouterr().out.startswith("Unchanged since Mon 7 Dec")
-    assert main(["verify", now, "--seen", hashes(entries)[4]]) == 0
+    assert main(["verify", current, "--seen", hashes(entries)[4]]) == 0
     assert "entries 1 to 5." in capsys.readouterr().out
-    assert main(["verify", now]) == 0
+    assert main(["verify", current]) == 0
     assert capsys.readouterr().out.splitlines() == [
         "8 entries fit together. 5 can be read.",
         "Whether they were changed, only a fingerprint tells that you kept.",
@@ -114,8 +118,8 @@ def test_a_record_that_grew_is_unchanged(tmp_path: Path, capsys: pytest.CaptureF
 
 
 def test_sixteen_signs_are_not_enough(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    now = file(tmp_path, original())
-    assert main(["verify", now, "--seen", hashes(original())[-1][:16]]) == 2
+    current = file(tmp_path, original())
+    assert main(["verify", current, "--seen", hashes(original())[-1][:16]]) == 2
     assert "all 64 signs" in capsys.readouterr().err
 
 
@@ -137,22 +141,22 @@ HOSTILE = {
 }
 
 
-@pytest.mark.parametrize("what", HOSTILE)
+@pytest.mark.parametrize("case", HOSTILE)
 def test_a_hostile_file_gets_one_sentence(
-    what: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    case: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "record.json"
-    path.write_text(HOSTILE[what])
+    path.write_text(HOSTILE[case])
     assert main(["verify", str(path)]) in (1, 2)
-    said = "".join(capsys.readouterr())
-    assert said.count("\n") == 1
-    assert len(said) < 120
-    assert said.strip().isprintable()
+    output = "".join(capsys.readouterr())
+    assert output.count("\n") == 1
+    assert len(output) < 120
+    assert output.strip().isprintable()
 
 
 def test_what_is_written_is_read() -> None:
     bodies = [(audit_chain.canonical(entry(seq, 'é "x"\n')), seq != 2) for seq in (1, 2, 3)]
     head = hashes([json.loads(body) for body, _ in bodies])[-1]
-    record = audit_export.read(audit_export.write('Tea "é"', head, bodies))
-    assert (len(record.digests), sorted(record.moments)) == (3, [1, 3])
-    assert record.newest == audit_export.Fingerprint(head, 3)
+    export = audit_export.read(audit_export.write('Tea "é"', head, bodies))
+    assert (len(export.digests), sorted(export.moments)) == (3, [1, 3])
+    assert export.newest == audit_export.Fingerprint(head, 3)

@@ -1,4 +1,4 @@
-"""When the daily message goes: by the person's own clock, on their working days."""
+"""The time of the daily notification, in the recipient's time zone and on their working days."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def at(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime:
 
 
 @pytest.mark.parametrize(
-    ("rhythm", "after", "goes"),
+    ("schedule", "after", "expected"),
     [
         (NAIROBI, at(1, 5), at(1, 6)),
         (NAIROBI, at(1, 6), at(2, 6)),
@@ -38,8 +38,8 @@ def at(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime:
         (PARIS, at(27, 12, 3), at(30, 7, 3)),  # and forward on 29 March
     ],
 )
-def test_the_next_message(rhythm: NotificationSchedule, after: datetime, goes: datetime) -> None:
-    assert rhythm.next(after) == goes
+def test_the_next_message(schedule: NotificationSchedule, after: datetime, expected: datetime) -> None:
+    assert schedule.next(after) == expected
 
 
 def test_what_falls_on_a_quiet_day_stands_in_the_message_before() -> None:

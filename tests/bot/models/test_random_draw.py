@@ -1,4 +1,4 @@
-"""RFC 3797: both published draws, and what is refused."""
+"""Publicly verifiable random selection (RFC 3797)."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ def test_published_draws() -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "canonical"),
+    ("text", "canonical"),
     [
         ("9319", "9319./"),
-        ("08285182", "8285182./"),  # printed with a zero before it
+        ("08285182", "8285182./"),  # leading zero
         ("2 5 12 8 10", "2.5.8.10.12./"),
         ("2,5, 12,8,10", "2.5.8.10.12./"),
         ("9,18,26,34,41,45", "9.18.26.34.41.45./"),
-        ("10 9", "9.10./"),  # by value, not by letter
+        ("10 9", "9.10./"),  # sorted numerically
         ("0", "0./"),
         ("0.0", "0./"),
         ("7.0", "7./"),
@@ -44,27 +44,27 @@ def test_published_draws() -> None:
         ("7 7", "7.7./"),
     ],
 )
-def test_sources_are_written_one_way(typed: str, canonical: str) -> None:
-    assert read_source(typed) == canonical
+def test_sources_are_written_one_way(text: str, canonical: str) -> None:
+    assert read_source(text) == canonical
 
 
 @pytest.mark.parametrize(
-    "typed", ["", " ", "twelve", "1 x", "-3", "1e3", "3/2", "٣", "1,2,x", "1" * 50, "nan", "1 " * 2000]
+    "text", ["", " ", "twelve", "1 x", "-3", "1e3", "3/2", "٣", "1,2,x", "1" * 50, "nan", "1 " * 2000]
 )
-def test_what_is_no_source(typed: str) -> None:
+def test_what_is_no_source(text: str) -> None:
     with pytest.raises(CommandError):
-        read_source(typed)
+        read_source(text)
 
 
-@pytest.mark.parametrize("typed", ["90,193,202", "1,000"])
-def test_a_number_that_may_be_a_list_is_asked_about(typed: str) -> None:
-    with pytest.raises(CommandError) as refused:
-        read_source(typed)
-    assert "one number or several" in str(refused.value)
+@pytest.mark.parametrize("text", ["90,193,202", "1,000"])
+def test_a_number_that_may_be_a_list_is_asked_about(text: str) -> None:
+    with pytest.raises(CommandError) as raised:
+        read_source(text)
+    assert "one number or several" in str(raised.value)
 
 
 def test_the_bits_of_the_rfc() -> None:
-    """The table of section 3.3: picking ten."""
+    """Compare with the table in section 3.3, for ten selections."""
     table = {20: 18, 25: 22, 30: 25, 35: 28, 40: 30, 50: 34, 60: 37, 75: 40, 100: 44, 120: 47}
     assert {pool: bits_needed(pool, 10) for pool in table} == table
     assert bits_needed(5, 5) == 0
@@ -84,10 +84,10 @@ def test_nobody_is_drawn_twice(pool: int, picks: int, numbers: list[int]) -> Non
 
 @given(st.integers(1, 40), st.integers(1, 40))
 def test_the_first_picks_do_not_depend_on_how_many_follow(pool: int, picks: int) -> None:
-    whole = draw_order(("4 8 15", "16"), pool)
-    assert sorted(whole) == list(range(1, pool + 1))
+    order = draw_order(("4 8 15", "16"), pool)
+    assert sorted(order) == list(range(1, pool + 1))
     few = draw(key_of(("15 8 4", "016")), pool, min(picks, pool))
-    assert tuple(pick.selected for pick in few) == whole[: len(few)]
+    assert tuple(pick.selected for pick in few) == order[: len(few)]
 
 
 def test_the_order_of_sources_is_published_too() -> None:
@@ -103,8 +103,8 @@ def test_pools() -> None:
 
 
 def test_a_name_that_stands_twice_has_no_second_chance() -> None:
-    with pytest.raises(CommandError) as refused:
+    with pytest.raises(CommandError) as raised:
         read_pool("Ana\nBen\nAna\n")
-    assert said(refused.value) == (
+    assert said(raised.value) == (
         "In line 3: Ana is already in line 1. Write the two differently, or remove one."
     )

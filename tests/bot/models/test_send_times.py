@@ -34,44 +34,46 @@ def december(day: int, hour: int, minute: int = 0) -> datetime:
 
 @given(RHYTHMS, TIMES, SPANS)
 def test_a_reminder_is_between_now_and_the_deadline(
-    rhythm: NotificationSchedule, now: datetime, left: timedelta
+    schedule: NotificationSchedule, now: datetime, time_left: timedelta
 ) -> None:
-    send_at, _ = rules.get_reminder_time(rhythm, now, now + left)
-    assert now <= send_at < now + left
-    assert send_at == now or (send_at <= now + left - rules.TIME_TO_ACT and rules.is_daytime(rhythm, send_at))
-    assert rules.counts_as_reminder(rhythm, send_at, now + left)
+    send_at, _ = rules.get_reminder_time(schedule, now, now + time_left)
+    assert now <= send_at < now + time_left
+    assert send_at == now or (
+        send_at <= now + time_left - rules.TIME_TO_ACT and rules.is_daytime(schedule, send_at)
+    )
+    assert rules.counts_as_reminder(schedule, send_at, now + time_left)
 
 
 @given(RHYTHMS, TIMES, SPANS)
 def test_planning_again_does_not_move_a_reminder(
-    rhythm: NotificationSchedule, now: datetime, left: timedelta
+    schedule: NotificationSchedule, now: datetime, time_left: timedelta
 ) -> None:
-    send_at, _ = rules.get_reminder_time(rhythm, now, now + left)
+    send_at, _ = rules.get_reminder_time(schedule, now, now + time_left)
     if send_at > now:
-        assert rules.get_reminder_time(rhythm, send_at - datetime.resolution, now + left)[0] == send_at
+        assert rules.get_reminder_time(schedule, send_at - datetime.resolution, now + time_left)[0] == send_at
 
 
 @given(RHYTHMS, TIMES, SPANS, SPANS)
 def test_an_announcement_is_within_the_window_and_before_the_deadline(
-    rhythm: NotificationSchedule, now: datetime, left: timedelta, since_last: timedelta
+    schedule: NotificationSchedule, now: datetime, time_left: timedelta, since_last: timedelta
 ) -> None:
-    regular = rules.get_regular_time(rhythm, now, rest_after=now - since_last)
+    regular = rules.get_regular_time(schedule, now, rest_after=now - since_last)
     assert now < regular[0] < now + rules.NEW_WINDOW
-    assert now <= rules.meet_deadline(rhythm, now, now + left, regular)[0] < now + left
+    assert now <= rules.meet_deadline(schedule, now, now + time_left, regular)[0] < now + time_left
 
 
 @given(RHYTHMS, TIMES, SPANS)
 def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
-    rhythm: NotificationSchedule, now: datetime, since_last: timedelta
+    schedule: NotificationSchedule, now: datetime, since_last: timedelta
 ) -> None:
     for rule in (rules.get_urgent_time, rules.get_result_time, rules.get_overdue_repeat_time):
-        send_at, _ = rule(rhythm, now, now - since_last)
+        send_at, _ = rule(schedule, now, now - since_last)
         assert now <= send_at < now + rules.NEW_WINDOW
-        assert rules.is_daytime(rhythm, send_at)
+        assert rules.is_daytime(schedule, send_at)
 
 
 @pytest.mark.parametrize(
-    ("often", "now", "deadline", "expected", "reason"),
+    ("frequency", "now", "deadline", "expected", "reason"),
     [
         (
             NotificationFrequency.WEEKLY,
@@ -113,6 +115,9 @@ def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
     ],
 )
 def test_a_reminder_takes_the_first_time_that_applies(
-    often: NotificationFrequency, now: datetime, deadline: datetime, expected: datetime, reason: Reason
+    frequency: NotificationFrequency, now: datetime, deadline: datetime, expected: datetime, reason: Reason
 ) -> None:
-    assert rules.get_reminder_time(NotificationSchedule("UTC", often), now, deadline) == (expected, reason)
+    assert rules.get_reminder_time(NotificationSchedule("UTC", frequency), now, deadline) == (
+        expected,
+        reason,
+    )

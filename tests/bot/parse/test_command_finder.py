@@ -1,4 +1,4 @@
-"""Which command a line names: in either order, by its path, its short name, or the thing that it is about."""
+"""Finding the command that a line names, by its path, its slash name or the entity it refers to."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ from tests.support.table_cases import each_row
 from tests.tools import score_lines as table
 
 ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
-"""Reading needs no store."""
+"""Parsing does not need a store."""
 
 
 @each_row(
-    ("typed", "path", "rest"),
+    ("text", "path", "rest"),
     [
         ("poll close P-1", "poll close", "P-1"),
         ("poll P-1 close", "poll close", "P-1"),
@@ -41,7 +41,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("action a3 until friday", "action due", "a3 friday"),
         ("rota T-9 swap @fay", "rota swap", "T-9 @fay"),
         ("N-5 cancel", "reminder cancel", "N-5"),
-        # A thing without a verb is shown.
+        # An entity without a verb is shown.
         ("P-1", "poll show", "P-1"),
         ("poll P-1", "poll show", "P-1"),
         ("poll P-1 group:Tea", "poll show", "P-1 group:Tea"),
@@ -52,7 +52,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("turn T-1 yes", "rota confirm", "T-1"),
         ('poll "P-1" close', "poll close", '"P-1"'),
         ('poll "Q4"', "poll open", '"Q4"'),
-        # A short name before a thing stands for its feature, unless the thing is what it asks for.
+        # A slash name before an id selects its feature, unless the command itself takes that kind of entity.
         ("object O-1 answer why", "objection answer", "O-1 why"),
         ("object answer O-1 why", "objection answer", "O-1 why"),
         ("object P-2 answer why", "objection raise", "P-2 answer why"),
@@ -65,7 +65,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("vote close P-1", "poll vote", "close P-1"),
         ("vote p1", "poll vote", "p1"),
         ("remind A-3 friday", "reminder add", "A-3 friday"),
-        # Other words for some commands.
+        # Aliases.
         ("poll cancel P-1 late", "poll withdraw", "P-1 late"),
         ("poll P-1 cancel late", "poll withdraw", "P-1 late"),
         ("join none", "member leave", ""),
@@ -73,7 +73,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("turn yes", "rota confirm", ""),
         ("manage people", "member list", ""),
         ("poll create Tea?", "poll open", "Tea?"),
-        # A short name that is a noun, too.
+        # A slash name that is also a noun.
         ("poll", "poll open", ""),
         ("poll closes:friday Tea?", "poll open", "closes:friday Tea?"),
         ("call Tea?", "call", "Tea?"),
@@ -82,15 +82,15 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("wg", "me", ""),
     ],
 )
-def test_the_command_that_a_line_names(typed: str, path: str, rest: str) -> None:
-    found = ENGINE.parser.find_command(typed)
-    assert (found.signature.path, join_raw(found.tokens)) == (path, rest)
+def test_the_command_that_a_line_names(text: str, path: str, rest: str) -> None:
+    match = ENGINE.parser.find_command(text)
+    assert (match.signature.path, join_raw(match.tokens)) == (path, rest)
 
 
 def _reading(line: str) -> str:
-    """What we make of a line: the command with its values, or what we say."""
+    """Return the parsed command and its arguments, or the error message."""
     try:
-        ready = ENGINE.parser.parse(
+        parsed = ENGINE.parser.parse(
             Request(
                 "1",
                 AccountRef("console", "local", "ana"),
@@ -99,39 +99,42 @@ def _reading(line: str) -> str:
                 line=line,
             )
         )
-    except CommandError as refused:
-        return format_text(refused.text, UserLocale(), PlainMarkup())
-    return f"{ready.signature.path} {ready.arguments} {ready.missing} {ready.is_exact} {len(ready.errors)}"
+    except CommandError as raised:
+        return format_text(raised.text, UserLocale(), PlainMarkup())
+    return (
+        f"{parsed.signature.path} {parsed.arguments} {parsed.missing} {parsed.is_exact} {len(parsed.errors)}"
+    )
 
 
 def test_a_part_is_named_wherever_a_poll_or_a_decision_is() -> None:
-    """In each line that we know: `P-1.35.2` reads as `P-1` does."""
+    """In every known line, `P-1.35.2` is parsed in the same way as `P-1`."""
     examples = [spec.command.example for spec in ENGINE.specs.values() if spec.command.example]
     lines = [
-        each if isinstance(each, str) else format_text(each, UserLocale(), PlainMarkup()) for each in examples
+        example if isinstance(example, str) else format_text(example, UserLocale(), PlainMarkup())
+        for example in examples
     ]
     lines += [row.text for row in table.read().lines]
     named = re.compile(r"\b([PpDd]-?[0-9]+)\b(?!\.)")
     read = {line: _reading(line) for line in lines if named.search(line)}
-    for line, whole in read.items():
-        assert _reading(named.sub(r"\1.35.2", line)) == named.sub(r"\1.35.2", whole), line
-    about = {
+    for line, expected in read.items():
+        assert _reading(named.sub(r"\1.35.2", line)) == named.sub(r"\1.35.2", expected), line
+    paths = {
         spec.path
         for spec in ENGINE.specs.values()
         for param in spec.positional
         if param.required and isinstance(param.kind, EntityParam) and param.kind.kind in ("poll", "decision")
     }
-    seen = {path for path in about for reading in read.values() if reading.startswith(f"{path} {{")}
-    assert seen == {path for path in about if ENGINE.specs[path].command.permission.of_people}
+    seen = {path for path in paths for reading in read.values() if reading.startswith(f"{path} {{")}
+    assert seen == {path for path in paths if ENGINE.specs[path].command.permission.of_people}
 
 
 def test_what_stands_in_quotes_is_no_verb() -> None:
-    found = ENGINE.parser.find_command('poll "list" group:Tea')
-    assert (found.signature.path, found.tokens[0].value) == ("poll open", "list")
+    match = ENGINE.parser.find_command('poll "list" group:Tea')
+    assert (match.signature.path, match.tokens[0].value) == ("poll open", "list")
 
 
 @pytest.mark.parametrize(
-    ("typed", "near"),
+    ("text", "nearest"),
     [
         ("poll shwo P-1", "/poll show"),
         ("poll P-1 colse", "/poll close"),
@@ -144,11 +147,11 @@ def test_what_stands_in_quotes_is_no_verb() -> None:
         ("memebr list", "/member list"),
     ],
 )
-def test_a_slip_is_no_text(typed: str, near: str) -> None:
-    with pytest.raises(CommandError) as refused:
-        ENGINE.parser.find_command(typed)
-    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
-    assert near in format_text(refused.value.text, UserLocale(), PlainMarkup())
+def test_a_slip_is_no_text(text: str, nearest: str) -> None:
+    with pytest.raises(CommandError) as raised:
+        ENGINE.parser.find_command(text)
+    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
+    assert nearest in format_text(raised.value.text, UserLocale(), PlainMarkup())
 
 
 @pytest.mark.parametrize(
@@ -175,10 +178,10 @@ def test_an_unknown_noun_lists_the_closest_name_and_the_main_commands() -> None:
 
 
 def swapped(word: str) -> Iterator[str]:
-    """A word with two neighbouring letters in the wrong order: `shwo`."""
-    for place in range(len(word) - 1):
-        if word[place] != word[place + 1]:
-            yield word[:place] + word[place + 1] + word[place] + word[place + 2 :]
+    """Yield each typo that swaps two adjacent letters, such as `shwo`."""
+    for index in range(len(word) - 1):
+        if word[index] != word[index + 1]:
+            yield word[:index] + word[index + 1] + word[index] + word[index + 2 :]
 
 
 @each_row("path", [path for path in ENGINE.specs if path.count(" ") == 1])
@@ -188,14 +191,17 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
     noun, verb = path.split()
     if not example.startswith(f"/{path} ") or not command.permission.of_people:
         return
-    for slip in swapped(verb):
-        line = example.replace(f"/{path}", f"/{noun} {slip}")
-        told = _reading(line)
-        if meant := told.partition("Do you mean ")[2].rpartition("?")[0]:
-            assert ENGINE.parser.find_command(meant).signature.path.startswith(noun), told
-        else:  # The slip is too different, or it is the first word of an unquoted text or a search.
+    for typo in swapped(verb):
+        line = example.replace(f"/{path}", f"/{noun} {typo}")
+        outcome = _reading(line)
+        if suggested := outcome.partition("Do you mean ")[2].rpartition("?")[0]:
+            assert ENGINE.parser.find_command(suggested).signature.path.startswith(noun), outcome
+        else:  # The typo is too different, or it is the first word of an unquoted text or a search.
             assert (
-                "The verbs for" in told or "'search'" in told or " False " in told or not told.endswith(" 0")
+                "The verbs for" in outcome
+                or "'search'" in outcome
+                or " False " in outcome
+                or not outcome.endswith(" 0")
             ), line
 
 
@@ -224,10 +230,10 @@ def test_the_twelve_short_names() -> None:
 
 
 def test_no_name_means_two_commands() -> None:
-    typed = [spec.command for spec in ENGINE.specs.values() if spec.command.permission.of_people]
+    user_commands = [spec.command for spec in ENGINE.specs.values() if spec.command.permission.of_people]
     names = [
         name
-        for command in typed
+        for command in user_commands
         for name in {command.path, command.get_slash_name(), *command.aliases} - {""}
     ]
     assert len(set(names)) == len(names)

@@ -1,4 +1,4 @@
-"""No typed line does what nobody meant: each row of lines.tsv."""
+"""The corpus of typed lines in lines.tsv: each line has its intended effect."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ TABLE = read()
 
 @pytest.mark.parametrize("state", TABLE.by_state())
 async def test_typed_lines_do_what_was_meant(state: str, kept_file: KeptFile) -> None:
-    """`python -m tests.tools.score_lines` shows what became of each."""
+    """Run `python -m tests.tools.score_lines` to see the result of each line."""
     lines = TABLE.by_state()[state]
-    played = await play(TABLE, state, lines, kept_file)
-    wrong = [each for each in played if each.verdict is not Verdict.RIGHT]
+    results = await play(TABLE, state, lines, kept_file)
+    wrong = [result for result in results if result.verdict is not Verdict.RIGHT]
     assert not wrong, "\n".join(map(str, wrong))

@@ -1,4 +1,4 @@
-"""From a typed line to the values of a command: positions, names, lists, and all faults together."""
+"""Binding a typed line to a command's parameters: positional and named arguments, lists and errors."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ from tests.support.strategies import CHARACTERS
 from tests.support.table_cases import each_row
 
 PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")
-"""Of `/tea brew`, which has one of each kind."""
+"""Parameters of `/tea brew`, which has one of each type."""
 ENGINE: Engine[UnitOfWork] = Engine(sample_feature.REGISTRY, None, SystemClock(), generate_key)  # type: ignore[arg-type]
-"""Reading needs no store."""
+"""Parsing does not need a store."""
 
 
 def request(line: str) -> Request:
@@ -42,17 +42,17 @@ def prepared(line: str) -> PreparedCommand[UnitOfWork]:
 
 
 def read(asked: Request) -> PreparedCommand[UnitOfWork] | CommandError:
-    """What came of it; anything else than these is a fault of ours."""
+    """Return the prepared command or the `CommandError`. Any other exception is a bug."""
     try:
         return ENGINE.parser.parse(asked)
-    except CommandError as refused:
-        return refused
+    except CommandError as error:
+        return error
 
 
 def check_words(answer: PreparedCommand[UnitOfWork] | CommandError) -> None:
-    """Whatever is said can be written down."""
+    """Assert that every error message in the result can be rendered."""
     for text in (
-        (answer.text,) if isinstance(answer, CommandError) else [fault.text for fault in answer.errors]
+        (answer.text,) if isinstance(answer, CommandError) else [error.text for error in answer.errors]
     ):
         assert written(text)
 
@@ -62,14 +62,14 @@ def written(text: Any) -> str:
 
 
 def faults(line: str) -> dict[str, str]:
-    """The faults of a line: parameter and words."""
-    return {fault.field: written(fault.text) for fault in prepared(line).errors}
+    """Return the rendered errors of a line, by parameter name."""
+    return {error.field: written(error.text) for error in prepared(line).errors}
 
 
 def test_required_parameters_stand_by_position_and_the_last_takes_what_remains() -> None:
-    ready = prepared("/tea brew 2 Strong tea for all")
-    assert ready.arguments == {"strength": "2", "title": "Strong tea for all"}
-    assert ready.values == {"strength": 2, "title_": "Strong tea for all"}
+    parsed = prepared("/tea brew 2 Strong tea for all")
+    assert parsed.arguments == {"strength": "2", "title": "Strong tea for all"}
+    assert parsed.values == {"strength": 2, "title_": "Strong tea for all"}
 
 
 @pytest.mark.parametrize(
@@ -88,14 +88,14 @@ def test_required_parameters_stand_by_position_and_the_last_takes_what_remains()
     ],
 )
 def test_all_ways_to_say_the_same(line: str) -> None:
-    ready = prepared(line)
-    assert ready.signature.path == "tea brew"
-    assert ready.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.Sort.GREEN}
-    assert (ready.missing, ready.errors) == ((), ())
+    parsed = prepared(line)
+    assert parsed.signature.path == "tea brew"
+    assert parsed.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.Sort.GREEN}
+    assert (parsed.missing, parsed.errors) == ((), ())
 
 
 @pytest.mark.parametrize(
-    ("typed", "name", "value"),
+    ("raw", "name", "value"),
     [
         ("sort:earl-grey", "sort", sample_feature.Sort.EARL_GREY),
         ('sort:"Earl Grey"', "sort", sample_feature.Sort.EARL_GREY),
@@ -108,22 +108,23 @@ def test_all_ways_to_say_the_same(line: str) -> None:
         ('sides:"a, b | c"', "sides", ("a, b", "c")),
         ('sides:"Scones"', "sides", ("Scones",)),
         ("spoons:4", "spoons", 4),
-        ("until:friday", "until", "friday"),  # moments, persons and records wait for the database
-        ("with:@ben", "with_", "@ben"),  # the name of a parameter may be a keyword of Python
+        # Dates, people and entities are resolved later, in a transaction.
+        ("until:friday", "until", "friday"),
+        ("with:@ben", "with_", "@ben"),  # A parameter name may be a Python keyword.
         ('notes:"one\ntwo"', "notes", "one\ntwo"),
         ("group:Tea", "group", "Tea"),
     ],
 )
-def test_named_values(typed: str, name: str, value: object) -> None:
-    ready = prepared(f"/tea brew 2 Strong {typed}")
-    assert ready.errors == ()
-    assert ready.values == {"strength": 2, "title_": "Strong", name: value}
+def test_named_values(raw: str, name: str, value: object) -> None:
+    parsed = prepared(f"/tea brew 2 Strong {raw}")
+    assert parsed.errors == ()
+    assert parsed.values == {"strength": 2, "title_": "Strong", name: value}
 
 
 def test_a_list_in_quotes_ends_with_its_quotes() -> None:
-    ready = prepared('/tea brew 2 sides:"Milk," Strong')
-    assert ready.values["sides"] == ("Milk",)
-    assert ready.values["title_"] == "Strong"
+    parsed = prepared('/tea brew 2 sides:"Milk," Strong')
+    assert parsed.values["sides"] == ("Milk",)
+    assert parsed.values["title_"] == "Strong"
 
 
 def test_a_command_without_required_parameters_takes_its_first_by_position() -> None:
@@ -146,19 +147,19 @@ def test_what_is_missing_is_named_and_no_fault() -> None:
 
 def test_all_faults_of_a_line_are_told_together() -> None:
     title = "x" * 41
-    said = faults(f'/tea brew 9 "{title}" spons:"2" sort:pink milk:perhaps sides:a,b,c,d spoons:3')
-    assert set(said) == {"strength", "title", "sort", "milk", "sides", "spoons", ""}
-    assert "from 1 to 5" in said["strength"]
-    assert "41" in said["title"]
-    assert "40" in said["title"]
-    assert "yes" in said["milk"]
-    assert "4 items" in said["sides"]
-    assert "even number" in said["spoons"]
-    assert "spoons:" in said[""]
+    errors = faults(f'/tea brew 9 "{title}" spons:"2" sort:pink milk:perhaps sides:a,b,c,d spoons:3')
+    assert set(errors) == {"strength", "title", "sort", "milk", "sides", "spoons", ""}
+    assert "from 1 to 5" in errors["strength"]
+    assert "41" in errors["title"]
+    assert "40" in errors["title"]
+    assert "yes" in errors["milk"]
+    assert "4 items" in errors["sides"]
+    assert "even number" in errors["spoons"]
+    assert "spoons:" in errors[""]
 
 
 @pytest.mark.parametrize(
-    ("typed", "field", "said"),
+    ("raw", "field", "expected"),
     [
         ("sort:pink", "sort", "green"),
         ("strength:two", "strength", "whole number"),
@@ -173,9 +174,9 @@ def test_all_faults_of_a_line_are_told_together() -> None:
         ("sort:green sort:black", "", "twice"),
     ],
 )
-def test_each_fault_says_what_to_do(typed: str, field: str, said: str) -> None:
-    found = faults(f'/tea brew title:"Strong" {typed}')
-    assert said in found[field]
+def test_each_fault_says_what_to_do(raw: str, field: str, expected: str) -> None:
+    errors = faults(f'/tea brew title:"Strong" {raw}')
+    assert expected in errors[field]
 
 
 def test_a_word_with_a_colon_that_is_no_parameter_is_a_word() -> None:
@@ -186,86 +187,88 @@ def test_a_word_with_a_colon_that_is_no_parameter_is_a_word() -> None:
 @pytest.mark.parametrize("control", ["\x00", "\x07", "\x1b[31m", "\x7f", "\ud800"])
 @each_row("param", PARAMS)
 def test_control_characters_are_refused_everywhere(control: str, param: str) -> None:
-    said = faults(f'/tea brew strength:2 {param}:"a{control}b"')
-    assert "control characters" in said[param]
+    errors = faults(f'/tea brew strength:2 {param}:"a{control}b"')
+    assert "control characters" in errors[param]
 
 
 @pytest.mark.parametrize("end", ["\r\n", "\x0b", "\x85", "\u2028"])
 def test_pasted_lines_end_like_others(end: str) -> None:
-    ready = prepared(f'/tea brew 2 sides:"\ufeffMilk{end}Ice, bro\u00adwn"')
-    assert (ready.values["sides"], ready.errors) == (("Milk", "Ice, brown"), ())
+    parsed = prepared(f'/tea brew 2 sides:"\ufeffMilk{end}Ice, bro\u00adwn"')
+    assert (parsed.values["sides"], parsed.errors) == (("Milk", "Ice, brown"), ())
 
 
-@pytest.mark.parametrize("odd", ["\x00", "\ud83d", KEY_MARK])
-def test_what_no_database_keeps_is_refused_at_every_door(odd: str) -> None:
-    asked = request("/tea cup")
+@pytest.mark.parametrize("character", ["\x00", "\ud83d", KEY_MARK])
+def test_what_no_database_keeps_is_refused_at_every_door(character: str) -> None:
+    incoming = request("/tea cup")
     for wrong in (
-        replace(asked, line=f"/tea cup {odd}"),
-        replace(asked, line="", path="tea cup", given={"note": f"a{odd}"}, source=RequestSource.FORM),
-        replace(asked, line="", path="tea cup", given={odd: "a"}, source=RequestSource.PRESS),
-        replace(asked, line="", draft=odd, source=RequestSource.FORM),
+        replace(incoming, line=f"/tea cup {character}"),
+        replace(
+            incoming, line="", path="tea cup", given={"note": f"a{character}"}, source=RequestSource.FORM
+        ),
+        replace(incoming, line="", path="tea cup", given={character: "a"}, source=RequestSource.PRESS),
+        replace(incoming, line="", draft=character, source=RequestSource.FORM),
     ):
-        with pytest.raises(CommandError) as refused:
+        with pytest.raises(CommandError) as raised:
             check_letters(wrong)
-        assert refused.value.why is ErrorCode.MALFORMED
-    check_letters(replace(asked, line="/tea cup “Thé\n🍵”\t"))
+        assert raised.value.why is ErrorCode.MALFORMED
+    check_letters(replace(incoming, line="/tea cup “Thé\n🍵”\t"))
 
 
 def test_what_is_too_long_is_refused_before_it_is_looked_at() -> None:
-    with pytest.raises(CommandError) as refused:
+    with pytest.raises(CommandError) as raised:
         prepared("/tea cup " + "x" * 300_000)
-    assert refused.value.why is ErrorCode.MALFORMED
+    assert raised.value.why is ErrorCode.MALFORMED
     assert "100000" in faults("/tea cup " + "x" * 100_000)["note"].replace(",", "")
 
 
-# Which command
+# Finding the command
 
 
 @pytest.mark.parametrize(
-    ("typed", "nearest"),
+    ("raw", "nearest"),
     [
         ("/tea cupp", "/tea cup"),
         ("/teaa cup", "/tea cup"),
         ("/tea watsch", "/tea watch"),
     ],
 )
-def test_an_unknown_command_is_answered_with_the_nearest(typed: str, nearest: str) -> None:
-    with pytest.raises(CommandError) as refused:
-        prepared(typed)
-    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
-    assert nearest in written(refused.value.text)
+def test_an_unknown_command_is_answered_with_the_nearest(raw: str, nearest: str) -> None:
+    with pytest.raises(CommandError) as raised:
+        prepared(raw)
+    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
+    assert nearest in written(raised.value.text)
 
 
-@pytest.mark.parametrize("typed", ["", "/", "/wg", "/xyzzy", "qqq zzz", '""', "/wg wg"])
-def test_what_is_like_nothing_is_not_guessed(typed: str) -> None:
-    with pytest.raises(CommandError) as refused:
-        prepared(typed)
-    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
-    assert "Do you mean" not in written(refused.value.text)
+@pytest.mark.parametrize("raw", ["", "/", "/wg", "/xyzzy", "qqq zzz", '""', "/wg wg"])
+def test_what_is_like_nothing_is_not_guessed(raw: str) -> None:
+    with pytest.raises(CommandError) as raised:
+        prepared(raw)
+    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
+    assert "Do you mean" not in written(raised.value.text)
 
 
 def test_commands_of_the_clock_cannot_be_typed() -> None:
     for line in ("/tea whistle C-1", "/tea rattle C-1", "/wg tea burst C-1"):
-        with pytest.raises(CommandError) as refused:
+        with pytest.raises(CommandError) as raised:
             prepared(line)
-        assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
-        assert "whistle" not in written(refused.value.text).partition("nearest")[2]
+        assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
+        assert "whistle" not in written(raised.value.text).partition("nearest")[2]
 
 
 def test_commands_of_the_clock_cannot_be_pressed() -> None:
-    asked = Request(
+    incoming = Request(
         "1",
         AccountRef("console", "local", "ana"),
         sample_feature.channel(),
         RequestSource.PRESS,
         path="tea whistle",
     )
-    with pytest.raises(CommandError) as refused:
-        ENGINE.parser.parse(asked)
-    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
+    with pytest.raises(CommandError) as raised:
+        ENGINE.parser.parse(incoming)
+    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
 
 
-# Whatever is typed
+# Arbitrary input
 
 paths = st.sampled_from(sorted(ENGINE.specs))
 names = st.sampled_from([*PARAMS, "strength", "xyz"])
@@ -278,8 +281,8 @@ parts = text | st.builds(lambda name, text: f"{name}:{text}", names, text) | tex
 @given(paths, st.lists(parts, max_size=5))
 @example("tea brew", [f'title:"{KEY_MARK}x"'])
 @example("tea brew", ["strength:٣"])
-def test_reading_never_raises_anything_but_a_refusal(path: str, said: list[str]) -> None:
-    check_words(read(request(f"/{path} {' '.join(said)}")))
+def test_reading_never_raises_anything_but_a_refusal(path: str, expected: list[str]) -> None:
+    check_words(read(request(f"/{path} {' '.join(expected)}")))
 
 
 @given(st.text(CHARACTERS, max_size=60))
@@ -288,8 +291,8 @@ def test_no_line_at_all_raises_anything_but_a_refusal(line: str) -> None:
 
 
 @given(paths, st.dictionaries(names, text, max_size=5))
-def test_no_form_raises_anything_but_a_refusal(path: str, given_: dict[str, str]) -> None:
-    check_words(read(replace(request(""), source=RequestSource.FORM, path=path, given=given_)))
+def test_no_form_raises_anything_but_a_refusal(path: str, arguments: dict[str, str]) -> None:
+    check_words(read(replace(request(""), source=RequestSource.FORM, path=path, given=arguments)))
 
 
 clean = st.text(
@@ -305,7 +308,7 @@ def test_what_is_written_in_quotes_reaches_the_command(before: str, after: str) 
 
 
 @pytest.mark.parametrize(
-    "nothing", ["", "  ", "\N{NO-BREAK SPACE}", "\N{ZERO WIDTH SPACE}", "\N{HANGUL FILLER} "]
+    "blank", ["", "  ", "\N{NO-BREAK SPACE}", "\N{ZERO WIDTH SPACE}", "\N{HANGUL FILLER} "]
 )
-def test_what_cannot_be_seen_is_nothing(nothing: str) -> None:
-    assert prepared(f"/tea brew 2 {quote(nothing)}").missing == ("title",)
+def test_what_cannot_be_seen_is_nothing(blank: str) -> None:
+    assert prepared(f"/tea brew 2 {quote(blank)}").missing == ("title",)

@@ -1,4 +1,4 @@
-"""The grammar of a typed line: what is written in quotes comes back exactly, wherever it stands."""
+"""Tokenising a typed line: quotes, named arguments and lists."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from bot.parse.lists import parse_list
 from bot.parse.tokenizer import MAX_LINE_LENGTH, Token, UnclosedQuoteError, join_raw, tokenize
 
 anything = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
-"""Any text without control characters: curly quotes, colons, bars, backslashes and blanks included."""
+"""Any text without control characters, including curly quotes, colons, bars, backslashes and spaces."""
 tricky = st.text(st.sampled_from("\"“”„«»'\\:|, abπ\N{NO-BREAK SPACE}\N{LINE SEPARATOR}é=/@#-"), max_size=20)
 written = anything | tricky
 name = st.text(ascii_lowercase + "_", min_size=1, max_size=12)
 
 
 def values(line: str) -> list[str]:
-    return [word.value for word in tokenize(line)]
+    return [token.value for token in tokenize(line)]
 
 
 @given(st.lists(written, min_size=1, max_size=6))
@@ -28,34 +28,34 @@ def values(line: str) -> list[str]:
 @example(['"'])
 @example(["\\"])
 @example(["a:b", "C:\\", "x|y"])
-def test_what_quote_writes_comes_back_exactly_at_any_position(values_: list[str]) -> None:
-    line = " ".join(quote(value) for value in values_)
-    assert values(line) == values_
-    assert [word.name for word in tokenize(line)] == [""] * len(values_)
+def test_what_quote_writes_comes_back_exactly_at_any_position(texts: list[str]) -> None:
+    line = " ".join(quote(value) for value in texts)
+    assert values(line) == texts
+    assert [token.name for token in tokenize(line)] == [""] * len(texts)
 
 
 @given(st.lists(st.tuples(name, written), min_size=1, max_size=6))
 def test_it_comes_back_behind_a_name_too(pairs: list[tuple[str, str]]) -> None:
     line = " ".join(f"{name}:{quote(value)}" for name, value in pairs)
-    assert [(word.name, word.value) for word in tokenize(line)] == pairs
+    assert [(token.name, token.value) for token in tokenize(line)] == pairs
 
 
 @given(st.text(st.characters(exclude_categories=["Cs"]), max_size=80))
 def test_reading_any_line_gives_words_or_says_which_quote_is_open(line: str) -> None:
-    found: list[Token] | UnclosedQuoteError
+    result: list[Token] | UnclosedQuoteError
     try:
-        found = tokenize(line)
+        result = tokenize(line)
     except UnclosedQuoteError as unclosed:
-        found = unclosed
-    if isinstance(found, UnclosedQuoteError):
-        assert found.excerpt in line
+        result = unclosed
+    if isinstance(result, UnclosedQuoteError):
+        assert result.excerpt in line
     else:
-        assert all(word.raw.strip() for word in found)
+        assert all(token.raw.strip() for token in result)
 
 
 @given(anything.filter(lambda text: not set(text) & set('"“„”«»') and not text.isspace()))
 def test_a_line_without_quotes_is_split_at_its_blanks(line: str) -> None:
-    assert [word.raw for word in tokenize(line)] == line.split()
+    assert [token.raw for token in tokenize(line)] == line.split()
 
 
 @pytest.mark.parametrize(
@@ -67,9 +67,9 @@ def test_a_line_without_quotes_is_split_at_its_blanks(line: str) -> None:
         ("«Adopter le projet ?»", ["Adopter le projet ?"]),
         ('"she said \\"no\\""', ['she said "no"']),
         ('"C:\\\\temp"', ["C:\\temp"]),
-        ('"a\\nb"', ["a\\nb"]),  # only a quote and a backslash are kept from meaning something
+        ('"a\\nb"', ["a\\nb"]),  # Only quotes and backslashes can be escaped.
         ("don't stop", ["don't", "stop"]),
-        ('7" pipe', ['7"', "pipe"]),  # a quote inside a word is a letter of it
+        ('7" pipe', ['7"', "pipe"]),  # A quote inside a word is an ordinary character.
         ("l’accord", ["l’accord"]),
         ('""', [""]),
         ('"a""b"', ["a", "b"]),
@@ -104,8 +104,8 @@ def test_words(line: str, expected: list[str]) -> None:
     ],
 )
 def test_names(line: str, expected: tuple[str, str]) -> None:
-    (word,) = tokenize(line)
-    assert (word.name, word.value) == expected
+    (token,) = tokenize(line)
+    assert (token.name, token.value) == expected
 
 
 @pytest.mark.parametrize("line", ['"open', "x “open", "closes:„open", "«", '"half \\"'])
@@ -169,7 +169,7 @@ def test_a_list_that_we_wrote_keeps_its_items(items: list[str]) -> None:
 
 
 def test_the_longest_line_is_read_in_a_moment() -> None:
-    # No pattern may go back and forth over what was typed: this would take minutes.
+    # With a backtracking pattern, these lines would take minutes.
     for line in (
         '"' + "\\" * (MAX_LINE_LENGTH - 1),
         "a:" * (MAX_LINE_LENGTH // 2),

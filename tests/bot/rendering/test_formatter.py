@@ -1,4 +1,4 @@
-"""Words as people read them: each row is what is said, for whom, and what stands there."""
+"""Tests for formatting messages and their arguments for a recipient."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def of(value: TextArg, reader: UserLocale = ENGLISH) -> str:
     return said(Text("{value}", value=value), reader)
 
 
-# What arguments look like
+# Argument types
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def of(value: TextArg, reader: UserLocale = ENGLISH) -> str:
         (AccountRef("console", "", "ana"), "@ana", "@ana"),
         (AT, "Tuesday 1 December 2026, 14:00 UTC", "mardi 1er décembre 2026, 15:00 (Paris)"),
         (LongDate(AT), "Tuesday 1 December 2026", "mardi 1er décembre 2026"),
-        # The day is the reader's: an hour before midnight in UTC it is tomorrow in Paris.
+        # The date is the recipient's: 23:00 UTC is already the next day in Paris.
         (LongDate(AT.replace(hour=23)), "Tuesday 1 December 2026", "mercredi 2 décembre 2026"),
         (join_and(), "", ""),
         (join_and("a"), "a", "a"),
@@ -109,8 +109,8 @@ def test_from_tuesday_morning_to_tuesday_evening_are_seven_days() -> None:
 def test_a_distance_is_never_far_from_the_truth(delta: timedelta) -> None:
     _, number, unit = of(delta).split(" ")
     length = {"second": 1, "minute": 60, "hour": 3600, "day": 86400, "year": 31557600}[unit.rstrip("s")]
-    shown = int(number.replace(",", "")) * length
-    assert abs(shown - delta.total_seconds()) <= delta.total_seconds() / 6 or delta < timedelta(seconds=3)
+    expected = int(number.replace(",", "")) * length
+    assert abs(expected - delta.total_seconds()) <= delta.total_seconds() / 6 or delta < timedelta(seconds=3)
     assert of(-delta) == f"{number} {unit} ago"
 
 
@@ -139,12 +139,11 @@ NOW = AT - timedelta(days=7, hours=2)
     ],
 )
 def test_short_dates(date: ShortDate, english: str, french: str) -> None:
-    """In the console; on a button, which is read later, without the distance."""
     console = PlainMarkup(distances=True)
-    words = Text("{date}", date=date)
-    assert format_text(words, UserLocale("en", "UTC", NOW), console) == english
-    assert format_text(words, UserLocale("fr", "Europe/Paris", NOW), console) == french
-    assert format_text(words, UserLocale("en", "UTC", NOW), PlainMarkup()) == english.partition(" (")[0]
+    message = Text("{date}", date=date)
+    assert format_text(message, UserLocale("en", "UTC", NOW), console) == english
+    assert format_text(message, UserLocale("fr", "Europe/Paris", NOW), console) == french
+    assert format_text(message, UserLocale("en", "UTC", NOW), PlainMarkup()) == english.partition(" (")[0]
 
 
 def test_a_sentence_ends_with_one_full_stop() -> None:
@@ -153,10 +152,10 @@ def test_a_sentence_ends_with_one_full_stop() -> None:
 
 
 def test_a_day_is_today_by_the_clock_of_the_reader() -> None:
-    late = Text("{due}", due=DueDate(NOW - timedelta(hours=13)))
+    overdue = Text("{due}", due=DueDate(NOW - timedelta(hours=13)))
     console = PlainMarkup(distances=True)
-    assert format_text(late, UserLocale("en", "Europe/Paris", NOW), console) == "Tue 24 Nov (today)"
-    assert format_text(late, UserLocale("en", "UTC", NOW), console) == "Mon 23 Nov (1 day ago)"
+    assert format_text(overdue, UserLocale("en", "Europe/Paris", NOW), console) == "Tue 24 Nov (today)"
+    assert format_text(overdue, UserLocale("en", "UTC", NOW), console) == "Mon 23 Nov (1 day ago)"
 
 
 def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
@@ -167,14 +166,14 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
 
 
 @pytest.mark.parametrize(
-    ("zone", "at", "shown"),
+    ("zone", "instant", "expected"),
     [
         ("Europe/Paris", AT, "Tuesday 1 December 2026, 15:00 in Paris"),
         ("America/New_York", AT, "Tuesday 1 December 2026, 09:00 in New York"),
         ("Asia/Kathmandu", AT, "Tuesday 1 December 2026, 19:45 in Kathmandu"),
         ("+02:00", AT, "Tuesday 1 December 2026, 16:00 UTC+02:00"),
         ("-09:30", AT, "Tuesday 1 December 2026, 04:30 UTC-09:30"),
-        # The clock shows this hour twice in Paris; the offset says which one it is.
+        # This hour occurs twice in Paris, so the offset is added.
         (
             "Europe/Paris",
             datetime(2026, 10, 25, 0, 30, tzinfo=UTC),
@@ -193,8 +192,8 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
         ("UTC", AT.astimezone(timezone(timedelta(hours=-5))), "Tuesday 1 December 2026, 14:00 UTC"),
     ],
 )
-def test_moments_are_absolute_with_their_zone(zone: str, at: datetime, shown: str) -> None:
-    assert of(at, UserLocale("en", zone)) == shown
+def test_moments_are_absolute_with_their_zone(zone: str, instant: datetime, expected: str) -> None:
+    assert of(instant, UserLocale("en", zone)) == expected
 
 
 def test_a_zone_that_is_gone_is_written_in_utc(caplog: pytest.LogCaptureFixture) -> None:
@@ -213,17 +212,17 @@ def test_a_missing_argument_is_our_mistake() -> None:
 
 
 def test_accounts_have_their_names_where_their_address_is_a_number() -> None:
-    markup = PlainMarkup(named=lambda account: {"U7": "Ana\nMaría"}[account.user])
+    markup = PlainMarkup(resolve_name=lambda account: {"U7": "Ana\nMaría"}[account.user])
     assert format_text(Text("{who}!", who=AccountRef("slack", "T1", "U7")), ENGLISH, markup) == "@Ana\nMaría!"
 
 
-# What people typed
+# User input
 
 
 @pytest.mark.parametrize(
-    "typed",
+    "raw",
     [
-        "{typed}",
+        "{raw}",
         "{0} {} {{x}}",
         "}{",
         "{who}",
@@ -235,18 +234,18 @@ def test_accounts_have_their_names_where_their_address_is_a_number() -> None:
         "👩‍👩‍👧",
     ],
 )
-def test_what_was_typed_comes_out_exactly(typed: str) -> None:
-    assert said(Text("“{typed}” by {who}", typed=typed, who="Ana")) == f"“{typed}” by Ana"
+def test_what_was_typed_comes_out_exactly(raw: str) -> None:
+    assert said(Text("“{raw}” by {who}", raw=raw, who="Ana")) == f"“{raw}” by Ana"
 
 
 @given(st.text(CHARACTERS))
-def test_whatever_is_typed_it_disturbs_nothing(typed: str) -> None:
-    written = said(Text("<{typed}>", typed=typed))
-    assert written.startswith("<")
-    assert written.endswith(">")
-    isolates = written.count("\u2068")
-    assert isolates == written.count("\u2069")
-    bare = written[1:-1].replace("\u2068", "").replace("\u2069", "")
+def test_whatever_is_typed_it_disturbs_nothing(raw: str) -> None:
+    formatted = said(Text("<{raw}>", raw=raw))
+    assert formatted.startswith("<")
+    assert formatted.endswith(">")
+    isolates = formatted.count("\u2068")
+    assert isolates == formatted.count("\u2069")
+    bare = formatted[1:-1].replace("\u2068", "").replace("\u2069", "")
     assert all(
         character in "\n\t" or unicodedata.category(character) not in ("Cc", "Cs", "Zl", "Zp")
         for character in bare
@@ -254,16 +253,16 @@ def test_whatever_is_typed_it_disturbs_nothing(typed: str) -> None:
     assert not any(
         "\u202a" <= character <= "\u202e" or "\u2066" <= character <= "\u206f" for character in bare
     )
-    written.encode()
+    formatted.encode()
 
 
 @given(st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp"])))
-def test_letters_are_never_lost(typed: str) -> None:
-    assert said(verbatim(typed)).replace("\u2068", "").replace("\u2069", "") == typed
+def test_letters_are_never_lost(raw: str) -> None:
+    assert said(verbatim(raw)).replace("\u2068", "").replace("\u2069", "") == raw
 
 
 @pytest.mark.parametrize(
-    ("typed", "shown"),
+    ("raw", "expected"),
     [
         ("a\x00b\x1b[31mc", "a␀b␛[31mc"),
         ("a\x7fb\x9bc", "a␡b\ufffdc"),
@@ -273,13 +272,13 @@ def test_letters_are_never_lost(typed: str) -> None:
         ("\u200fkept\u200d", "\u2068\u200fkept\u200d\u2069"),
     ],
 )
-def test_characters_that_disturb(typed: str, shown: str) -> None:
-    assert said(verbatim(typed)) == shown
-    assert said(Text("{code}", code=Code(typed))) == shown
+def test_characters_that_disturb(raw: str, expected: str) -> None:
+    assert said(verbatim(raw)) == expected
+    assert said(Text("{code}", code=Code(raw))) == expected
 
 
 @pytest.mark.parametrize(
-    ("typed", "shown"),
+    ("raw", "expected"),
     [
         ("plain", "plain"),
         ("Ça ira, 日本", "Ça ira, 日本"),
@@ -288,13 +287,13 @@ def test_characters_that_disturb(typed: str, shown: str) -> None:
         ("12 ٣", "\u206812 ٣\u2069"),
     ],
 )
-def test_letters_that_run_from_the_right_are_isolated(typed: str, shown: str) -> None:
-    assert said(Text("{who}: {typed}", who="Ana", typed=typed)) == f"Ana: {shown}"
+def test_letters_that_run_from_the_right_are_isolated(raw: str, expected: str) -> None:
+    assert said(Text("{who}: {raw}", who="Ana", raw=raw)) == f"Ana: {expected}"
 
 
 @frozen
 class Tags:
-    """A markup that shows which of its methods wrote what."""
+    """A markup that tags its output with the method that rendered it."""
 
     def words(self, text: str, reader: UserLocale) -> str:
         return text.replace("&", "&amp;")
@@ -334,15 +333,15 @@ def test_a_platform_writes_each_argument_in_its_own_way() -> None:
         day=LongDate(AT),
         due=Bold(Link(DueDate(AT), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
     )
-    who, where = AccountRef("slack", "T1", "U7"), ChannelRef("slack", "T1", "C7")
-    text = Text("A & B: {typed}, {many}", typed="a&b\x07", many=join_and(Code("P-1"), who, where, inner, 3))
-    inside = "<m 14:00 UTC> &amp; <d 01 UTC>, <b><a 9><Due 01></a></b>"
-    written = f"A &amp; B: <t>a&b␇</t>, <c>P-1</c>, <@U7>, <#C7>, {inside} and 3"
-    assert format_text(text, ENGLISH, Tags()) == written
+    account, channel = AccountRef("slack", "T1", "U7"), ChannelRef("slack", "T1", "C7")
+    text = Text("A & B: {raw}, {many}", raw="a&b\x07", many=join_and(Code("P-1"), account, channel, inner, 3))
+    inside = "<m 14:00 UTC> &amp; <d 01 UTC>, <b><a 9><DueDate 01></a></b>"
+    expected = f"A &amp; B: <t>a&b␇</t>, <c>P-1</c>, <@U7>, <#C7>, {inside} and 3"
+    assert format_text(text, ENGLISH, Tags()) == expected
 
 
 @pytest.mark.parametrize(
-    ("channel", "written"),
+    ("channel", "expected"),
     [
         (ChannelRef("console", "local", "main"), "In #main."),
         (ChannelRef("console", "local", "ma\u202ein"), "In #main."),
@@ -351,11 +350,11 @@ def test_a_platform_writes_each_argument_in_its_own_way() -> None:
         (ChannelRef.private(AccountRef("slack", "T1", "U0123ABCD")), "In a private conversation."),
     ],
 )
-def test_channels_that_nobody_can_follow_are_told_in_words(channel: ChannelRef, written: str) -> None:
-    assert format_text(Text("In {channel}.", channel=channel), ENGLISH, PlainMarkup()) == written
+def test_channels_that_nobody_can_follow_are_told_in_words(channel: ChannelRef, expected: str) -> None:
+    assert format_text(Text("In {channel}.", channel=channel), ENGLISH, PlainMarkup()) == expected
 
 
-# What people type never looks like what we found out
+# User input cannot imitate the bot's own output
 
 
 def test_nobody_can_type_our_mark() -> None:

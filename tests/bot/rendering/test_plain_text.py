@@ -1,4 +1,4 @@
-"""Whole messages in plain text: what a terminal shows and a screen reader reads."""
+"""Tests for rendering messages, replies and forms as plain text."""
 
 from __future__ import annotations
 
@@ -73,14 +73,14 @@ def test_french_has_its_blank_before_a_colon() -> None:
 
 
 def test_a_table_breaks_between_words_and_never_in_a_command() -> None:
-    answer = Code('/objection answer O-1 "Because we said so"')
+    command = Code('/objection answer O-1 "Because we said so"')
     table = Table(
         (Text("Name"), Text("Stakeholder group"), Text("What to do")),
         (
             (
                 verbatim("Ana María\nde la Concepción"),
                 verbatim("civil society"),
-                Text("Answer with {answer} before it is too late for all of us", answer=answer),
+                Text("Answer with {answer} before it is too late for all of us", answer=command),
             ),
             (verbatim("田中" * 16), verbatim("technical community"), verbatim("x" * 40)),
             (verbatim("Ben"), verbatim(""), Text("nothing")),
@@ -106,10 +106,10 @@ CELL = st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp", "
 @given(st.integers(1, 5).flatmap(lambda n: st.lists(st.tuples(*[CELL] * n), min_size=1, max_size=4)))
 def test_a_table_loses_no_letter(rows: list[tuple[str, ...]]) -> None:
     table = Table(tuple(map(verbatim, rows[0])), tuple(tuple(map(verbatim, row)) for row in rows[1:]))
-    # The rule under the head is drawn with "-", which therefore does not count.
+    # Hyphens are ignored because the line under the header consists of them.
     kept = [character for character in shown(table) if character not in "\n -\u2068\u2069"]
-    typed = [character for row in rows for cell in row for character in cell if character not in " -"]
-    assert sorted(kept) == sorted(typed)
+    expected = [character for row in rows for cell in row for character in cell if character not in " -"]
+    assert sorted(kept) == sorted(expected)
 
 
 def test_columns() -> None:
@@ -133,7 +133,7 @@ def test_an_emoji_sequence_takes_two_columns_and_is_never_split(emoji: str) -> N
     assert wrap_lines(emoji * 3, 4) == [emoji * 2, emoji]
 
 
-# Answers and forms
+# Replies and forms
 
 
 def refusal(text: LazyText, *faults: FieldError) -> Reply:
@@ -209,9 +209,9 @@ def test_a_form_with_nothing_left_to_ask_shows_what_was_given() -> None:
 
 
 def test_the_line_of_a_form_is_read_back_as_it_was() -> None:
-    typed = tokenize(plain_form(FORM, ENGLISH).split("\n")[-1])
-    given = {word.name: word.value for word in typed if word.name}
-    assert given == {
+    tokens = tokenize(plain_form(FORM, ENGLISH).split("\n")[-1])
+    arguments = {token.name: token.value for token in tokens if token.name}
+    assert arguments == {
         "question": "…",
         "method": "votes",
         "closes": 'in "7" days',

@@ -1,4 +1,4 @@
-"""A stored answer is read back as it was."""
+"""Tests for serialising and restoring stored replies."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ MOMENTS = st.datetimes(timezones=OFFSETS)
 CARD = MessageRef(ChannelRef("discord", "1", "2"), "3+4")
 PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
     TEXT,
-    # Half a surrogate pair can be typed on some platforms.
+    # Some platforms let users send a lone surrogate.
     st.characters(categories=["Cs", "Cc"]),
     st.integers(),
     st.fractions(),
@@ -82,7 +82,11 @@ def texts(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
     return st.one_of(
         st.builds(lambda source, args: Text(source, **args), TEXT, named),
         st.builds(
-            lambda one, many, n, args: Plural(one, many, n=n, **args), TEXT, TEXT, st.integers(), counted
+            lambda singular, plural, n, args: Plural(singular, plural, n=n, **args),
+            TEXT,
+            TEXT,
+            st.integers(),
+            counted,
         ),
     )
 
@@ -130,7 +134,7 @@ REPLIES = st.builds(
 
 
 def kinds(value: object) -> object:
-    """The types that a value is made of: 1 and True are equal, and so are two marks with one meaning."""
+    """Return the nested types of a value, because equality does not distinguish 1 from True."""
     if isinstance(value, tuple | list):
         return [kinds(item) for item in value]
     if isinstance(value, Text | Plural):
@@ -140,7 +144,7 @@ def kinds(value: object) -> object:
 
 
 def test_every_kind_of_block_and_argument_is_tried() -> None:
-    """The strategies above are the whole unions: a new member has to be added there."""
+    """A new member of either union must be added to the strategies above."""
     blocks = (
         Heading,
         Paragraph,
@@ -187,12 +191,12 @@ def test_every_kind_of_block_and_argument_is_tried() -> None:
 @settings(max_examples=20)
 @given(REPLIES)
 def test_a_reply_comes_back_exactly(reply: Reply) -> None:
-    packed = serialize_reply(reply)
-    back = deserialize_reply(packed)
-    assert back == reply
-    assert serialize_reply(back) == packed
-    assert kinds(back.blocks) == kinds(reply.blocks)
-    assert packed.isascii()
+    serialized = serialize_reply(reply)
+    restored = deserialize_reply(serialized)
+    assert restored == reply
+    assert serialize_reply(restored) == serialized
+    assert kinds(restored.blocks) == kinds(reply.blocks)
+    assert serialized.isascii()
 
 
 def test_an_accepted_answer_is_short() -> None:
@@ -208,7 +212,7 @@ def test_an_argument_may_have_any_name(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "packed",
+    "serialized",
     [
         "",
         "null",
@@ -224,6 +228,6 @@ def test_an_argument_may_have_any_name(name: str) -> None:
         '[["",["p",["t","{a}",{"a":["moment","noon"]}]]],null,[""]]',
     ],
 )
-def test_what_was_not_packed_here_is_refused(packed: str) -> None:
+def test_what_was_not_packed_here_is_refused(serialized: str) -> None:
     with pytest.raises(ValueError):
-        deserialize_reply(packed)
+        deserialize_reply(serialized)

@@ -1,4 +1,4 @@
-"""Labels in lists to choose from: the title is cut, and not what says how things are."""
+"""Tests for one-line labels, which truncate the title and keep the status."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.i18n import Code, LazyText, Plural, Text, verbatim
+from bot.i18n import Code, LazyText, Plural, Text, join_or, verbatim
 from bot.models.interactions import UserLocale
 from bot.rendering.truncation import format_one_line
 from tests.support.strategies import CHARACTERS
@@ -19,7 +19,7 @@ def title(text: str | LazyText) -> Text:
 
 
 @pytest.mark.parametrize(
-    ("words", "line"),
+    ("message", "line"),
     [
         (title("Tea?"), "P-12: Tea? (open)"),
         (title(LONG), "P-12: Shall we adopt the second draft, wit… (open)"),
@@ -36,10 +36,15 @@ def title(text: str | LazyText) -> Text:
         ),
     ],
 )
-def test_what_is_cut(words: LazyText, line: str) -> None:
-    assert format_one_line(words, UserLocale("en"), 50).startswith(line)
+def test_what_is_cut(message: LazyText, line: str) -> None:
+    assert format_one_line(message, UserLocale("en"), 50).startswith(line)
 
 
-@given(text=st.text(CHARACTERS, max_size=200), most=st.integers(1, 120))
-def test_it_always_fits(text: str, most: int) -> None:
-    assert len(format_one_line(title(text), UserLocale("fr"), most)) <= most
+@given(text=st.text(CHARACTERS, max_size=200), max_length=st.integers(1, 120))
+def test_it_always_fits(text: str, max_length: int) -> None:
+    assert len(format_one_line(title(text), UserLocale("fr"), max_length)) <= max_length
+
+
+def test_truncation_keeps_a_list_of_alternatives() -> None:
+    message = Text("{question} ({options})", question=LONG, options=join_or("yes", "no"))
+    assert format_one_line(message, UserLocale("en"), 50).endswith("… (yes or no)")

@@ -1,39 +1,49 @@
-"""Actions as people live them: added, seen on one card, moved, given back, done, and never lost."""
+"""Action items: adding, notifying, reassigning, completing and listing them."""
 
 from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
-
 import pytest
-
 from bot.errors import ErrorCode
 from bot.framework import hooks
-from bot.framework.summaries import SummaryContext, SummarySection
-from bot.models.interactions import Form, RequestSource, UserLocale
+from bot.framework.summaries import SummaryContext
+from bot.framework.summaries import SummarySection
+from bot.models.interactions import Form
+from bot.models.interactions import RequestSource
+from bot.models.interactions import UserLocale
 from bot.models.members import Group
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import PlainMarkup
+from bot.rendering.formatter import format_text
 from bot.rendering.plain_text import render_plain_text
-from commands.action_items import feature, summaries
+from commands.action_items import feature
+from commands.action_items import summaries
 from storage import action_items
 from storage.members import people
 from storage.session import UnitOfWork
-from tests.support.harness import START, Actor, World, text_of
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
+from tests.support.harness import START
+from tests.support.harness import Actor
+from tests.support.harness import World
+from tests.support.harness import text_of
+from tests.support.scenarios.poll_group import CIVIL
+from tests.support.scenarios.poll_group import GOVERNMENT
+from tests.support.scenarios.poll_group import PRIVATE
+from tests.support.scenarios.poll_group import entries
+from tests.support.scenarios.poll_group import facts
+from tests.support.scenarios.poll_group import seated
 from tests.support.snapshot import played_once
 
 
 async def four(world: World) -> list[Actor]:
-    """Ana coordinates; Ben, Cleo and Dan are members, the last two for civil society."""
+    """Add Ana (coordinator), Ben, Cleo and Dan. The last two represent civil society."""
     return await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL, dan=CIVIL)
 
 
 @played_once
 async def with_ben(world: World) -> list[Actor]:
-    """Ana gave A-1 to Ben. It is due on Friday."""
+    """Create a group in which Ana has assigned A-1, due on Friday, to Ben."""
     actors = await four(world)
-    heard = await actors[0].says('/action add "Draft the summary" who:@ben due:friday')
-    assert heard.ok, heard.text
+    response = await actors[0].says('/action add "Draft the summary" who:@ben due:friday')
+    assert response.ok, response.text
     return actors
 
 
@@ -41,19 +51,19 @@ async def inbox(actor: Actor) -> str:
     return (await actor.says("/me")).text
 
 
-# On the group's page
+# The pinned card
 
 
 async def test_every_change_edits_the_page_of_the_group(world: World) -> None:
     ana, ben, *_ = await with_ben(world)
     first = world.card("To do")
-    heard = await ana.says('/action add "Book the room"')
-    assert heard.text.startswith("Added: Book the room. ana, no date.")
-    assert "To do\nDraft the summary. ben, Fri 4 Dec (in 3 days)\nBook the room. ana\n" in heard.post()
+    response = await ana.says('/action add "Book the room"')
+    assert response.text.startswith("Added: Book the room. ana, no date.")
+    assert "To do\nDraft the summary. ben, Fri 4 Dec (in 3 days)\nBook the room. ana\n" in response.post()
     assert world.card("To do").nonce == first.nonce
     await ben.says("/action done A-1")
-    heard = await ana.says("/action done A-2")
-    assert "To do" not in heard.post()
+    response = await ana.says("/action done A-2")
+    assert "To do" not in response.post()
 
 
 async def test_it_shows_three_and_the_list_has_all(world: World) -> None:
@@ -64,17 +74,17 @@ async def test_it_shows_three_and_the_list_has_all(world: World) -> None:
     assert "Thing 3" in card
     assert "Thing 4" not in card
     assert "and 19 more" in card
-    heard = await ana.says("/action list")
-    assert "Thing 20" in heard.text
-    assert "Thing 21" not in heard.text
-    heard = await ana.presses("Next")
-    assert "Thing 22" in heard.text
+    response = await ana.says("/action list")
+    assert "Thing 20" in response.text
+    assert "Thing 21" not in response.text
+    response = await ana.presses("Next")
+    assert "Thing 22" in response.text
 
 
 async def test_another_channel_shows_them_too(world: World) -> None:
     ana, *_ = await with_ben(world)
-    heard = await ana.says("/group home group:Tea", "#second")
-    assert "Draft the summary" in heard.post("#second")
+    response = await ana.says("/group home group:Tea", "#second")
+    assert "Draft the summary" in response.post("#second")
 
 
 async def test_the_page_says_by_itself_that_something_is_late(world: World) -> None:
@@ -89,7 +99,7 @@ async def test_what_is_due_in_two_days_has_all_of_that_day(world: World) -> None
     assert "Late\nDraft the summary" in (await world.passes(days=1)).post()
 
 
-# Added
+# Adding
 
 
 async def test_who_has_it_is_on_the_record(world: World) -> None:
@@ -110,9 +120,9 @@ async def test_who_has_it_is_on_the_record(world: World) -> None:
 async def test_an_action_follows_up_a_poll(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says('/poll open "Meet in person?"')
-    heard = await ana.says('/action add "Book the room" poll:P-1')
-    assert heard.why is ErrorCode.MALFORMED
-    assert "P-1 is still open." in heard.text
+    response = await ana.says('/action add "Book the room" poll:P-1')
+    assert response.why is ErrorCode.MALFORMED
+    assert "P-1 is still open." in response.text
     await world.passes(days=8)
     assert (await ana.says('/action add "Book the room" poll:P-1')).ok
     assert "Follow-up of: P-1" in (await ana.says("/action show A-1")).text
@@ -120,22 +130,26 @@ async def test_an_action_follows_up_a_poll(world: World) -> None:
 
 async def test_one_from_a_message_keeps_its_link(world: World) -> None:
     ana, *_ = await four(world)
-    asked = ana.request('/action add "Answer this"')
+    request = ana.request('/action add "Answer this"')
     link = "https://chat.example/archives/C1/p17"
-    assert "Added" in text_of(await world.sends(replace(asked, known=replace(asked.known, permalink=link))))
+    assert "Added" in text_of(
+        await world.sends(replace(request, known=replace(request.known, permalink=link)))
+    )
     assert f"Message: {link}" in (await ana.says("/action show A-1")).text
 
 
 async def test_the_beginning_of_a_long_message_becomes_an_action(world: World) -> None:
     ana, *_ = await four(world)
     message = {"text": "Please print the report. " * 40}
-    asked = replace(ana.request(""), source=RequestSource.SHORTCUT, path="action add", line="", given=message)
-    form = await world.app.engine.form(asked)
+    request = replace(
+        ana.request(""), source=RequestSource.SHORTCUT, path="action add", line="", given=message
+    )
+    form = await world.app.engine.form(request)
     assert isinstance(form, Form)
     assert [len(field.value) for field in form.fields] == [200, 0, len("in 1 week")]
 
 
-# What waits for whom
+# Inbox and notifications
 
 
 async def test_its_owner_finds_it_when_it_is_new_due_and_late(world: World) -> None:
@@ -156,11 +170,11 @@ async def test_its_owner_finds_it_when_it_is_new_due_and_late(world: World) -> N
 async def test_it_is_told_when_it_is_new_on_the_day_before_and_while_it_is_late(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says('/action add "Draft the summary" who:@ben due:"14 december"')
-    told = {}
+    headline_by_day = {}
     for day in range(2, 31):
         if posts := (await world.passes(days=1)).told("ben"):
-            told[day] = posts[-1].partition("\n")[0].partition(" (")[0]
-    assert told == {
+            headline_by_day[day] = posts[-1].partition("\n")[0].partition(" (")[0]
+    assert headline_by_day == {
         2: "New for you: Draft the summary. Due Mon 14 Dec",
         11: "Draft the summary. Due Mon 14 Dec",
         15: "Draft the summary was due Mon 14 Dec",
@@ -221,7 +235,7 @@ async def test_what_somebody_had_who_leaves_goes_back(world: World, removed: boo
     await ben.says("/action done A-3")
     leaving = ana.says('/member remove @ben "Changed employer"') if removed else ben.says("/member leave")
     assert (await leaving).ok
-    await world.passes(hours=removed)  # For an hour a removal can be taken back.
+    await world.passes(hours=removed)  # A removal can be undone for an hour.
     assert (
         "New for you: Draft the summary. Due Fri 4 Dec (in 3 days). ben has left the group."
         in await inbox(ana)
@@ -229,40 +243,42 @@ async def test_what_somebody_had_who_leaves_goes_back(world: World, removed: boo
     assert "New for you: Translate. ben has left the group." in await inbox(cleo)
     assert await facts(world, "action.returned") == [{"from": [2], "to": [1]}, {"from": [2], "to": [3]}]
     assert "Print" in (await ana.says("/action list who:@ben state:done")).text, "what they did stays theirs"
-    heard = await ana.says("/action assign A-1 @ben")
-    assert "ben has left the group." in heard.text
+    response = await ana.says("/action assign A-1 @ben")
+    assert "ben has left the group." in response.text
 
 
 async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
     ana, ben, *_ = await with_ben(world)
-    at = START + timedelta(days=11)
+    now = START + timedelta(days=11)
 
-    def lines(tx: UnitOfWork, coordinates: bool) -> list[str]:
+    def list_summary_lines(tx: UnitOfWork, is_coordinator: bool) -> list[str]:
         group: Group = people.get_group(tx, 1)
-        asked = SummaryContext(
+        context = SummaryContext(
             registry=world.app.engine.registry,
             tx=tx,
-            now=at,
+            now=now,
             group=group,
             since=START,
-            until=at,
-            coordinates=coordinates,
+            until=now,
+            coordinates=is_coordinator,
         )
         (by_section,) = hooks.summary_items.select(feature.hooks)
-        found = by_section[SummarySection.COMING](asked)
-        return [format_text(item.text, group.reader, PlainMarkup()) for item in found]
+        summary_lines = by_section[SummarySection.COMING](context)
+        return [format_text(item.text, group.reader, PlainMarkup()) for item in summary_lines]
 
-    assert await world.reads(lambda tx: lines(tx, True)) == ["ben is a week late: Draft the summary"]
-    assert await world.reads(lambda tx: lines(tx, False)) == []
+    assert await world.reads(lambda tx: list_summary_lines(tx, True)) == [
+        "ben is a week late: Draft the summary"
+    ]
+    assert await world.reads(lambda tx: list_summary_lines(tx, False)) == []
     assert (await ana.says("/action remind A-1")).text == "Reminded: ben. Draft the summary."
     assert (await ben.says("/action remind A-1")).why is ErrorCode.NOT_ALLOWED
 
 
-# Changed
+# Editing
 
 
 @pytest.mark.parametrize(
-    ("line", "told", "undone"),
+    ("line", "expected_reply", "expected_undo_reply"),
     [
         ("/action done A-1", "Done: Draft the summary.", "Undone: Draft the summary. ben, due Fri 4 Dec"),
         ("/action drop A-1", "Cancelled: Draft the summary.", "Undone: Draft the summary."),
@@ -271,17 +287,19 @@ async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
         ('/action add "Book the room"', "Added: Book the room. ana, no date.", "Undone: Book the room."),
     ],
 )
-async def test_each_step_can_be_undone(world: World, line: str, told: str, undone: str) -> None:
+async def test_each_step_can_be_undone(
+    world: World, line: str, expected_reply: str, expected_undo_reply: str
+) -> None:
     ana, *_ = await with_ben(world)
-    assert (await ana.says(line)).text.startswith(told)
-    assert undone in (await ana.presses("Undo")).text
+    assert (await ana.says(line)).text.startswith(expected_reply)
+    assert expected_undo_reply in (await ana.presses("Undo")).text
 
 
 async def test_a_line_without_quotes_fills_the_window(world: World) -> None:
     ana, *_ = await with_ben(world)
-    heard = await ana.says("/action book the room @ben friday")
-    assert heard.why is ErrorCode.INCOMPLETE
-    assert 'due:friday who:@ben text:"book the room"' in heard.text
+    response = await ana.says("/action book the room @ben friday")
+    assert response.why is ErrorCode.INCOMPLETE
+    assert 'due:friday who:@ben text:"book the room"' in response.text
 
 
 async def test_a_date_that_has_passed_comes_back(world: World) -> None:
@@ -294,11 +312,11 @@ async def test_a_date_that_has_passed_comes_back(world: World) -> None:
 async def test_more_time_is_offered(world: World) -> None:
     _, ben, *_ = await with_ben(world)
     await ben.says("/action show A-1")
-    heard = await ben.presses("More time")
-    assert "[1] 1 day  [2] 3 days  [3] 1 week  [4] Other date" in heard.text
+    response = await ben.presses("More time")
+    assert "[1] 1 day  [2] 3 days  [3] 1 week  [4] Other date" in response.text
     assert (await ben.presses("1 week")).text.startswith("New date: Fri 11 Dec.")
-    heard = await ben.presses("Other date")
-    assert heard.why is ErrorCode.INCOMPLETE
+    response = await ben.presses("Other date")
+    assert response.why is ErrorCode.INCOMPLETE
 
 
 async def test_what_came_of_it_is_kept_with_it(world: World) -> None:
@@ -316,18 +334,18 @@ async def test_its_text_can_be_edited(world: World) -> None:
     _, ben, *_ = await with_ben(world)
     form = await ben.opens("/action edit A-1")
     assert form.fields[-1].value == "Draft the summary"
-    heard = await ben.fills(form, text="Draft a page")
-    assert heard.text.startswith("Changed: Draft a page. ben, due Fri 4 Dec")
-    assert "Draft a page" in heard.post()
+    response = await ben.fills(form, text="Draft a page")
+    assert response.text.startswith("Changed: Draft a page. ben, due Fri 4 Dec")
+    assert "Draft a page" in response.post()
 
 
 async def test_who_may_change_it(world: World) -> None:
     ana, ben, cleo, dan = await with_ben(world)
-    heard = await cleo.says("/action done A-1")
-    assert heard.why is ErrorCode.NOT_ALLOWED
-    assert heard.text == "Only ben, ana or a facilitator can change this."
-    heard = await ben.says("/action drop A-1")
-    assert heard.text == "Only ana or a facilitator can cancel this. You can reassign it."
+    response = await cleo.says("/action done A-1")
+    assert response.why is ErrorCode.NOT_ALLOWED
+    assert response.text == "Only ben, ana or a facilitator can change this."
+    response = await ben.says("/action drop A-1")
+    assert response.text == "Only ana or a facilitator can cancel this. You can reassign it."
     eve, zed = world.people("eve", "zed")
     await eve.says("/member join civil role:observer")
     assert (await eve.says('/action add "x"')).why is ErrorCode.NOT_ALLOWED
@@ -335,11 +353,11 @@ async def test_who_may_change_it(world: World) -> None:
     assert "Draft the summary" in (await zed.says("/action show A-1")).text
     assert (await ana.says("/member role @dan facilitator")).ok
     for line in ('/action edit A-1 "Draft a page"', "/action due A-1 monday", "/action drop A-1"):
-        heard = await dan.says(line)
-        assert heard.ok, heard.text
+        response = await dan.says(line)
+        assert response.ok, response.text
 
 
-# Found
+# Listing and lookup
 
 
 async def test_lists_by_owner_state_and_label(world: World) -> None:
@@ -349,15 +367,15 @@ async def test_lists_by_owner_state_and_label(world: World) -> None:
     await ben.says('/action add "Print"')
     await ben.says("/action done A-4")
 
-    async def listed(line: str) -> list[str]:
+    async def list_items(line: str) -> list[str]:
         text = (await ben.says(f"/action list {line}")).text
         return [name for name in ("Draft", "Report", "Outreach", "Print") if f"{name}" in text]
 
-    assert await listed("") == ["Draft", "Report", "Outreach"]
-    assert await listed("who:me") == ["Draft"]
-    assert await listed("state:done") == ["Print"]
-    assert await listed('line:"C5 trust"') == ["Report", "Outreach"]
-    assert await listed("who:me state:cancelled") == []
+    assert await list_items("") == ["Draft", "Report", "Outreach"]
+    assert await list_items("who:me") == ["Draft"]
+    assert await list_items("state:done") == ["Print"]
+    assert await list_items('line:"C5 trust"') == ["Report", "Outreach"]
+    assert await list_items("who:me state:cancelled") == []
     assert (await ben.says('/action list who:"@ana, @ben"')).why is ErrorCode.MALFORMED
 
 
@@ -370,8 +388,8 @@ async def test_action_alone_shows_ones_own_or_the_window(world: World) -> None:
 async def test_what_can_be_named_is_suggested(world: World) -> None:
     _, ben, *_ = await with_ben(world)
     assert await ben.wonders("action done", "action", "summ") == ["A-1"]
-    named = await ben.wonders("action add", "who", "c")
-    assert named == ["cleo", "private sector", "civil society", "technical community"]
+    suggestions = await ben.wonders("action add", "who", "c")
+    assert suggestions == ["cleo", "private sector", "civil society", "technical community"]
     assert await ben.wonders("action add", "who", "@ben, cl") == ["@ben, cleo"]
 
 
@@ -380,8 +398,8 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
     await ana.says('/action add "Outreach" who:civil due:"in 12 days"')
     await ben.says("/action done A-1")
 
-    def shares(tx: UnitOfWork) -> list[dict[str, int]]:
-        asked = SummaryContext(
+    def list_shares(tx: UnitOfWork) -> list[dict[str, int]]:
+        context = SummaryContext(
             registry=world.app.engine.registry,
             tx=tx,
             now=world.now,
@@ -390,9 +408,9 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
             until=world.now,
             coordinates=True,
         )
-        return [dict(share.counts) for share in summaries.shares(asked)]
+        return [dict(share.counts) for share in summaries.shares(context)]
 
-    assert await world.reads(shares) == [{PRIVATE: 1, CIVIL: 1}]
+    assert await world.reads(list_shares) == [{PRIVATE: 1, CIVIL: 1}]
     events = await world.reads(lambda tx: list(summaries.dates(tx, 1, START)))
     assert [event.people for event in events] == [("ben",), ("cleo", "dan")]
     assert events[0].sequence > events[1].sequence
@@ -401,16 +419,16 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
 async def test_a_day_is_the_same_for_all_wherever_they_are(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ben.says("/settings zone:Lima")
-    heard = await ben.says('/action "Book the room" @ana friday')
-    assert "due Fri 4 Dec" in heard.text
-    assert "Book the room. ana, Fri 4 Dec" in heard.post()
+    response = await ben.says('/action "Book the room" @ana friday')
+    assert "due Fri 4 Dec" in response.text
+    assert "Book the room. ana, Fri 4 Dec" in response.post()
     await ana.says("/settings zone:Tokyo")
     assert "due Fri 4 Dec" in (await ana.says("/action A-1")).text
 
 
 async def test_what_does_not_fit_is_refused(world: World) -> None:
     _, ben, *_ = await with_ben(world)
-    for line, why, text in [
+    for line, code, text in [
         ("add text:x due:yesterday", ErrorCode.MALFORMED, "has passed"),
         ("add text:x who:@zed", ErrorCode.NOT_FOUND, "zed is not a member of Tea."),
         ("add text:x who:nobody", ErrorCode.NOT_FOUND, "I know nobody called “nobody” here."),
@@ -419,9 +437,9 @@ async def test_what_does_not_fit_is_refused(world: World) -> None:
         ("done A-7", ErrorCode.NOT_FOUND, "I cannot find “A-7” here. To see all: /action list"),
         ("reopen A-1", ErrorCode.CONFLICT, "This action is open already."),
     ]:
-        heard = await ben.says(f"/action {line}")
-        assert heard.why is why, line
-        assert text in " ".join(heard.text.split())
+        response = await ben.says(f"/action {line}")
+        assert response.why is code, line
+        assert text in " ".join(response.text.split())
 
 
 async def test_one_line_ends_several_actions_together(world: World) -> None:
@@ -437,7 +455,6 @@ async def test_one_line_ends_several_actions_together(world: World) -> None:
 
 
 async def test_a_button_of_another_group_finds_no_action(world: World) -> None:
-    """Who coordinates one group has no say in another one, also with the key of its action."""
     ana, *_ = await four(world)
     await ana.says('/action add "Buy tea"')
     key = (await world.reads(lambda tx: action_items.by_number(tx, 1, 1)) or pytest.fail("no action")).key
@@ -451,7 +468,7 @@ async def test_a_button_of_another_group_finds_no_action(world: World) -> None:
 
 async def test_a_crowd_cannot_share_an_action(world: World) -> None:
     (ana,) = await seated(world, ana=GOVERNMENT)
-    listed = " | ".join(f"@m{number}, government" for number in range(200))
-    assert (await ana.says(f"/member import {listed}")).ok
+    member_list = " | ".join(f"@m{number}, government" for number in range(200))
+    assert (await ana.says(f"/member import {member_list}")).ok
     assert "200 people at most" in (await ana.says('/action "Read it" who:government due:friday')).text
     assert "too large to share" in (await ana.says('/action "Read it" who:everybody due:friday')).text

@@ -1,4 +1,4 @@
-"""When owners of a late action are told: a table, and a property over all dates."""
+"""The reminder schedule for overdue action items."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -15,9 +15,11 @@ def days(count: float) -> datetime:
     return DUE + timedelta(days=count)
 
 
-@pytest.mark.parametrize(("after", "comes"), [(-30, 0), (-0.5, 0), (0, 7), (6.9, 7), (7, 14), (700, 707)])
-def test_what_comes_next(after: float, comes: float) -> None:
-    assert next_reminder(DUE, days(after)) == days(comes)
+@pytest.mark.parametrize(
+    ("after", "expected_days"), [(-30, 0), (-0.5, 0), (0, 7), (6.9, 7), (7, 14), (700, 707)]
+)
+def test_what_comes_next(after: float, expected_days: float) -> None:
+    assert next_reminder(DUE, days(after)) == days(expected_days)
 
 
 @given(st.integers(0, 4000))

@@ -1,4 +1,4 @@
-"""Actions as the surface book has them."""
+"""Action item views, compared with the expected views."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ REPORT, ROOM, SUMMARY = (
 
 @played_once
 async def three(world: World) -> list[Actor]:
-    """Ana added an action for each; the first is late."""
+    """Add three members with one action item each, of which the first is overdue."""
     actors = await seated(world, Ana=GOVERNMENT, Ben=PRIVATE, Chloé=CIVIL)
     ana = actors[0]
     assert (await ana.says(f'/action add "{ROOM}" who:@Ben due:"2 december"')).ok
@@ -27,7 +27,6 @@ async def three(world: World) -> list[Actor]:
 
 
 async def test_the_pinned_card(world: World) -> None:
-    """Silent and pinned, always up to date."""
     people = await three(world)
     ana = people[0]
     await ana.says('/poll "Adopt it?" closes:"in 1 hour"')

@@ -1,4 +1,4 @@
-"""The digest: on from the beginning, silent without news, as often as coordinators want."""
+"""The coordinators' digest: its schedule, its content, and when it is skipped."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.poll_group import facts, four
 
 
-def digests(heard: Heard, name: str = "ana") -> list[str]:
-    return [text for text in heard.told(name) if "Your week in" in text]
+def digests(response: Heard, name: str = "ana") -> list[str]:
+    return [text for text in response.told(name) if "Your week in" in text]
 
 
 def at(zone: str, *moment: int) -> datetime:
@@ -22,21 +22,21 @@ def at(zone: str, *moment: int) -> datetime:
 
 
 async def ask(actor: Actor, question: str, closes: str) -> None:
-    heard = await actor.says(f'/poll open "{question}" closes:"{closes}"')
-    assert heard.ok, heard.text
+    response = await actor.says(f'/poll open "{question}" closes:"{closes}"')
+    assert response.ok, response.text
 
 
 async def test_it_comes_on_monday_at_nine_and_only_with_news(world: World) -> None:
-    ana, *_ = await four(world)  # Tuesday 1 December; Ana coordinates.
+    ana, *_ = await four(world)  # It is Tuesday 1 December, and Ana is the coordinator.
     quiet = await world.passes_until(at("UTC", 2026, 12, 14, 8, 0))
     assert not digests(quiet, "ana")
     await ask(ana, "Tea?", "in 10 days")
     assert not digests(await world.passes(minutes=59))
-    heard = await world.passes(minutes=1)
-    assert len(digests(heard, "ana")) == 1
-    assert not digests(heard, "ben"), "he does not coordinate"
-    told = await world.passes_until(at("UTC", 2026, 12, 28, 9, 0))
-    assert [("Tea? Closes" in text, "Tea? No result." in text) for text in digests(told)] == [
+    reply = await world.passes(minutes=1)
+    assert len(digests(reply, "ana")) == 1
+    assert not digests(reply, "ben"), "he does not coordinate"
+    response = await world.passes_until(at("UTC", 2026, 12, 28, 9, 0))
+    assert [("Tea? Closes" in text, "Tea? No result." in text) for text in digests(response)] == [
         (True, False),
         (False, True),
     ]
@@ -56,8 +56,8 @@ async def test_what_was_missed_comes_once(world: World) -> None:
     ana, *_ = await four(world)
     await ask(ana, "Tea?", "in 60 days")
     world.stage.clock.move(timedelta(days=30))
-    heard = await world.restarts()
-    assert len(digests(heard) or digests(await world.passes(minutes=1))) == 1
+    response = await world.restarts()
+    assert len(digests(response) or digests(await world.passes(minutes=1))) == 1
 
 
 async def test_the_hour_stays_when_clocks_change(world: World) -> None:
@@ -91,9 +91,9 @@ async def test_coordinators_hear_what_needs_care(world: World) -> None:
         await world.passes(days=1)
     await ask(ana, "Who comes?", "in 1 day")
     await world.passes(days=1)
-    told = (await ana.says("/digest now")).text
-    assert "Private sector has not voted in the last 3 polls." in told
-    assert told.index("Needs care") < told.index("Who comes? No result.")
+    digest = (await ana.says("/digest now")).text
+    assert "Private sector has not voted in the last 3 polls." in digest
+    assert digest.index("Needs care") < digest.index("Who comes? No result.")
 
 
 async def test_a_tie_decides_nothing(world: World) -> None:
@@ -105,9 +105,9 @@ async def test_a_tie_decides_nothing(world: World) -> None:
     for line in ("P-1 Geneva", "P-2 Tea"):
         await ben.says(f"/vote {line}")
     await world.passes(days=3)
-    told = (await ben.says("/digest now")).text
-    assert "Decided: Tea | Coffee? Tea." in told
-    assert "Not decided: Nairobi | Geneva? Tie." in told
+    digest = (await ben.says("/digest now")).text
+    assert "Decided: Tea | Coffee? Tea." in digest
+    assert "Not decided: Nairobi | Geneva? Tie." in digest
     assert "Not decided\nNairobi | Geneva? Tie." in (await ana.says("/digest now")).text
 
 
@@ -116,16 +116,16 @@ async def test_a_coordinator_is_not_offered_to_ask_themselves(world: World) -> N
     await ana.says('/action "Translate" @ben tomorrow')
     await ana.says('/action "Draft" @ana tomorrow')
     await world.passes(days=10)
-    told = (await ana.says("/digest now")).text
-    assert "Draft" not in told
-    assert "ben is a week late: Translate\n[1] Ask ben  [2] Reassign" in told
+    digest = (await ana.says("/digest now")).text
+    assert "Draft" not in digest
+    assert "ben is a week late: Translate\n[1] Ask ben  [2] Reassign" in digest
 
 
 async def test_another_rhythm_and_never(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ask(ana, "Tea?", "in 60 days")
-    heard = await ana.says('/digest schedule "every thursday 9:00"')
-    assert heard.text.splitlines() == [
+    response = await ana.says('/digest schedule "every thursday 9:00"')
+    assert response.text.splitlines() == [
         "Changed: the digest comes every Thursday at 09:00.",
         "Time zone: UTC. Next digest: Thu 3 Dec, 09:00.",
     ]
@@ -141,11 +141,11 @@ async def test_another_rhythm_and_never(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    "typed", ["hourly", "FREQ=DAILY;BYHOUR=9,17", "whenever", "FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30"]
+    "text", ["hourly", "FREQ=DAILY;BYHOUR=9,17", "whenever", "FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30"]
 )
-async def test_what_is_no_rhythm_for_it_is_refused(world: World, typed: str) -> None:
+async def test_what_is_no_rhythm_for_it_is_refused(world: World, text: str) -> None:
     ana, *_ = await four(world)
-    assert (await ana.says(f'/digest schedule "{typed}"')).why is ErrorCode.MALFORMED
+    assert (await ana.says(f'/digest schedule "{text}"')).why is ErrorCode.MALFORMED
 
 
 async def test_a_closed_group_sends_none(world: World) -> None:
@@ -171,8 +171,8 @@ async def test_a_coordinator_gets_a_digest_for_each_group(world: World) -> None:
     await ana.says('/group create "Coffee"', "#coffee")
     await ask(ana, "Tea?", "8 december 18:00")
     assert (await ana.says('/poll open "Beans?" closes:"8 december 18:00"', "#coffee")).ok
-    told = (await world.passes_until(at("UTC", 2026, 12, 7, 9, 1))).told("ana")
-    titles = [message.partition("\n")[0] for message in told]
+    messages = (await world.passes_until(at("UTC", 2026, 12, 7, 9, 1))).told("ana")
+    titles = [message.partition("\n")[0] for message in messages]
     assert titles == ["Your week in Tea", "Your week in Coffee", "2 things wait for you"]
 
 

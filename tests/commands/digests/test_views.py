@@ -1,4 +1,4 @@
-"""*This week*, and the digest for a coordinator, as the surface book has them."""
+"""The weekly digests of members and coordinators, compared with the expected views."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ MONDAY = START + timedelta(days=6)
 
 @played_once
 async def busy(world: World) -> list[Actor]:
-    """From Tuesday 1 December: one poll is decided, one is open, an action is late, and Ben facilitates."""
+    """Add two polls, two action items and a rotation on Tuesday 1 December.
+
+    By the next Monday, one poll is decided, one item is overdue, and Ben is the facilitator.
+    """
     ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo="")
     await ana.says('/rota create "facilitator" "every monday" pool:"civil society"')
     await ana.says('/poll open "Send it?" closes:friday')
@@ -49,7 +52,7 @@ async def test_this_week(world: World) -> None:
 
 
 async def test_the_digest(world: World) -> None:
-    """On Monday 14 December. Dan, the only one of the technical community, never votes."""
+    """The digest is read on Monday 14 December. Dan, the technical community's only member, never votes."""
     ana, ben, cleo, _ = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE, dan=TECHNICAL)
     await ana.says('/rota create "facilitator" "every monday"')
     assert (await ana.says("/rota leave R-1")).ok, "a turn of her own would be told in other words"

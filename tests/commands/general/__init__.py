@@ -1,0 +1,1 @@
+"""Tests of the account, audit log, group and member commands."""

@@ -1,4 +1,4 @@
-"""A consequence never fails in silence."""
+"""A binding poll that cannot be carried out never fails silently."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ async def test_new_rules_that_no_longer_fit_are_not_adopted_and_who_asked_reads_
         await person.says("/vote P-2 yes")
     assert (await chi.says("/member leave")).ok
 
-    heard = await world.passes(days=7)
+    response = await world.passes(days=7)
 
-    why = "You have 2. Find more members, then ask again."
-    assert "Passed, but not carried out" in heard.post()
-    assert why in heard.told("ana")[-1]
-    assert why in (await ana.says("/inbox")).text
-    assert why not in (await ben.says("/inbox")).text
-    assert why in (await ben.says("/poll show P-2")).text
+    reason = "You have 2. Find more members, then ask again."
+    assert "Passed, but not carried out" in response.post()
+    assert reason in response.told("ana")[-1]
+    assert reason in (await ana.says("/inbox")).text
+    assert reason not in (await ben.says("/inbox")).text
+    assert reason in (await ben.says("/poll show P-2")).text
     assert "IGF" not in (await ben.says("/group charter")).text
     await world.passes(days=14)
-    assert why not in (await ana.says("/inbox")).text
+    assert reason not in (await ana.says("/inbox")).text

@@ -1,4 +1,4 @@
-"""Details of a poll: open and closed, who can vote, who voted what, the text for the minutes, and who manages it."""
+"""Poll detail views: open and closed polls, voters, votes, the text for minutes, and management."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ async def test_while_it_is_open(world: World) -> None:
     people = await twelve(world, "balanced")
     ana = people[0]
     await ana.says('/poll "Shall we begin?" "in 1 hour"')
-    await world.passes(hours=1)  # Until the first poll has closed, new members can vote, too.
+    await world.passes(hours=1)  # New members can vote until the first poll has closed.
     await ana.says(f'/poll "{DRAFT}" text:"It has 12 pages."')
     await vote(people, *["Yes"] * 8, on="P-2")
     await ana.presses("Details", on="P-2")
@@ -44,9 +44,9 @@ async def test_only_who_may_manages_it(world: World) -> None:
     await ana.says("/member role @kofi facilitator")
     await ana.says(f'/poll "{DRAFT}"')
     menu = f"[[Manage this poll|{MANAGE.replace('Close now; ', '')}]]"
-    for person, shown in ((ana, True), (people[3], True), (ben, False)):
+    for person, is_shown in ((ana, True), (people[3], True), (ben, False)):
         await person.says("/poll P-1")
-        assert (menu in written(world.answer)) is shown
+        assert (menu in written(world.answer)) is is_shown
     await vote(people, *["Yes"] * 12)
     await ana.says("/poll P-1")
     assert f"[[Manage this poll|{MANAGE.replace('Remind voters; ', '')}]]" in written(world.answer)
@@ -62,12 +62,12 @@ async def test_a_question_is_translated(world: World) -> None:
     as_in_book("translate-window", form, question="Where do we meet?")
     assert "Geneva\nLima" in [field.value for field in form.fields], "to write over"
     await ana.fills(form, language="français", question="Où nous voyons-nous ?", options="Genève\nLima")
-    said: dict[str, object] = {
+    values: dict[str, object] = {
         "question": "Où nous voyons-nous ?",
         "language": "français",
         "answers": "Genève and Lima",
     }
-    as_in_book("translated", world.answer, change={}, **said)
+    as_in_book("translated", world.answer, change={}, **values)
 
 
 async def test_when_it_has_closed(world: World) -> None:
@@ -81,8 +81,8 @@ async def test_when_it_has_closed(world: World) -> None:
     await people[8].says('/vote P-1 no "It is too long."')
     await world.passes(days=7)
     await people[0].says("/poll P-1")
-    managing = written(world.answer)[-1]
-    assert managing.startswith("[[Manage this poll|Ask again")
+    manage_menu = written(world.answer)[-1]
+    assert manage_menu.startswith("[[Manage this poll|Ask again")
     as_in_book(
         "details-closed",
         world.answer,
@@ -91,7 +91,7 @@ async def test_when_it_has_closed(world: World) -> None:
         reason="It is too long.",
         closed="Tuesday 8 December 2026, 09:00 UTC",
         change={
-            "[[Manage this poll|Ask again; Break the tie; Set review date; Replace]]": managing,
+            "[[Manage this poll|Ask again; Break the tie; Set review date; Replace]]": manage_menu,
         },
     )
 

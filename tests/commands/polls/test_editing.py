@@ -1,4 +1,4 @@
-"""What can be changed of an open poll, and within which bounds."""
+"""Editing, extending, closing and cancelling an open poll, and reminding its voters."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from tests.support.scenarios.poll_group import entries, facts, four
 from tests.support.snapshot import played_once
 
 
-def told_of_the_week(heard: Heard) -> bool:
-    """Whether nothing else was posted, but for the digest, and the pinned card that may have come down."""
-    return all(post.startswith(("Tea\n", "Your week")) for post in heard.posts)
+def told_of_the_week(response: Heard) -> bool:
+    """Return whether nothing was posted except the digest and the pinned card."""
+    return all(post.startswith(("Tea\n", "Your week")) for post in response.posts)
 
 
 @played_once
 async def one_poll(world: World) -> list[Actor]:
-    """Ana has opened P-1."""
+    """Add four members and let Ana open P-1."""
     ana, *_ = actors = await four(world)
     assert (await ana.says('/poll open "Adopt?"')).ok
     return actors
@@ -25,10 +25,10 @@ async def one_poll(world: World) -> list[Actor]:
 async def test_before_the_first_vote_a_question_is_simply_another_one(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?" text:first')
-    heard = await ana.says('/poll amend P-1 question:"Adopt it?" text:-')
-    assert heard.text == "Changed: Adopt it?"
-    assert "Adopt it?" in heard.post()
-    assert "The question changed" not in heard.post()
+    response = await ana.says('/poll amend P-1 question:"Adopt it?" text:-')
+    assert response.text == "Changed: Adopt it?"
+    assert "Adopt it?" in response.post()
+    assert "The question changed" not in response.post()
     for voter in (ana, ben):
         assert (await voter.says("/poll vote P-1 yes")).ok
     assert (await world.passes(days=7)).outcome().startswith("Passed.")
@@ -36,8 +36,8 @@ async def test_before_the_first_vote_a_question_is_simply_another_one(world: Wor
 
 async def test_what_is_told_with_a_question_is_kept_shown_and_edited(world: World) -> None:
     ana, ben, *_ = await four(world)
-    told = 'text:"It costs 100 euros." link:https://example.org/draft'
-    assert (await ana.says(f'/poll open "Adopt?" {told}')).ok
+    arguments = 'text:"It costs 100 euros." link:https://example.org/draft'
+    assert (await ana.says(f'/poll open "Adopt?" {arguments}')).ok
     assert "It costs 100 euros.\nLink: https://example.org/draft" in (await ben.says("/poll P-1")).text
     assert (await ana.says("/poll amend P-1 link:https://example.org/annex")).ok
     details = (await ben.says("/poll P-1")).text
@@ -51,15 +51,15 @@ async def test_a_changed_question_asks_for_a_new_vote(world: World) -> None:
     ana, ben, cleo, dan = await one_poll(world)
     await ben.says("/poll vote P-1 yes")
     await cleo.says('/poll vote P-1 no reason:"too long"')
-    heard = await ana.says('/poll amend P-1 question:"Adopt with annex?" reason:"the annex was missing"')
-    assert heard.text == "Changed: Adopt with annex?\n2 people who voted are asked to vote again."
-    assert "0 of 4 voted" in heard.post()
+    response = await ana.says('/poll amend P-1 question:"Adopt with annex?" reason:"the annex was missing"')
+    assert response.text == "Changed: Adopt with annex?\n2 people who voted are asked to vote again."
+    assert "0 of 4 voted" in response.post()
     assert "The question changed after you voted. Please vote again." in (await ben.says("/poll P-1")).text
     assert (await cleo.says("/poll vote P-1 no")).ok
     assert "“too long”" in (await cleo.says("/poll P-1")).text, "the reason stays"
     await dan.says("/poll vote P-1 yes")
-    told = (await world.passes(days=7)).told("ben")
-    assert ["please vote again" in text for text in told] == [True, True], (
+    messages = (await world.passes(days=7)).told("ben")
+    assert ["please vote again" in text for text in messages] == [True, True], (
         "at once, and the day before it closes"
     )
     assert "Yes: 1. No: 1" in (await ana.says("/poll P-1")).text
@@ -71,12 +71,12 @@ async def test_new_answers_ask_for_a_new_vote(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll "Where?" "Geneva, Nairobi" friday')
     await ben.says("/vote P-1 Nairobi")
-    asked = await ana.says('/poll P-1 edit options:"Nairobi, Lima"')
-    assert asked.text.startswith("Who has voted is asked to vote again. Change the answers?")
-    heard = await ana.presses("Change answers")
-    assert heard.text == "Changed: Where?\n1 person who voted is asked to vote again."
-    assert "[1] Nairobi  [2] Lima" in heard.post()
-    assert "0 of 4 voted" in heard.post()
+    prompt = await ana.says('/poll P-1 edit options:"Nairobi, Lima"')
+    assert prompt.text.startswith("Who has voted is asked to vote again. Change the answers?")
+    response = await ana.presses("Change answers")
+    assert response.text == "Changed: Where?\n1 person who voted is asked to vote again."
+    assert "[1] Nairobi  [2] Lima" in response.post()
+    assert "0 of 4 voted" in response.post()
     assert (await ben.says("/vote P-1 Lima")).ok
     await ana.says('/poll "Adopt?" friday')
     await ana.says('/poll P-2 edit options:"A, B"')
@@ -84,23 +84,23 @@ async def test_new_answers_ask_for_a_new_vote(world: World) -> None:
 
 
 async def test_a_new_question_leaves_time_to_read_it(world: World) -> None:
-    """Also where nobody has voted yet: one accomplice could pass it alone."""
+    """This applies even without votes, because a single accomplice could pass the new question."""
     ana, *_ = await one_poll(world)
     await world.passes(days=6, hours=1)
-    heard = await ana.says("/poll amend P-1 question:Other?")
-    assert heard.why is ErrorCode.CONFLICT
-    assert "That is too soon for a new question." in heard.text
+    response = await ana.says("/poll amend P-1 question:Other?")
+    assert response.why is ErrorCode.CONFLICT
+    assert "That is too soon for a new question." in response.text
     assert (await ana.says('/poll extend P-1 "in 3 days" "to edit it"')).ok
     assert (await ana.says("/poll amend P-1 question:Other?")).ok
 
 
 async def test_the_notice_of_the_charter_begins_again_with_a_new_question(world: World) -> None:
-    """Seven days at least: half of a poll of ten days, and the whole notice in one of twenty."""
+    """With a seven-day minimum, a ten-day poll needs five days left and a twenty-day poll needs seven."""
     ana, *_ = await four(world)
     assert (await ana.says('/group charter propose roberts-majority overrides:"minimum=7 days"')).ok
-    for poll, closes, early in (("P-1", 10, 4), ("P-2", 20, 12)):
+    for poll, closes, elapsed_days in (("P-1", 10, 4), ("P-2", 20, 12)):
         assert (await ana.says(f'/poll open "Adopt?" closes:"in {closes} days"')).ok
-        await world.passes(days=early)
+        await world.passes(days=elapsed_days)
         assert (await ana.says(f"/poll amend {poll} question:Adopted?")).ok
         await world.passes(days=2)
         assert (await ana.says(f"/poll amend {poll} question:Bought?")).why is ErrorCode.CONFLICT
@@ -133,10 +133,10 @@ async def test_a_changed_secret_poll_is_voted_on_anew(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?" secret:yes')
     await ben.says("/poll vote P-1 yes")
-    heard = await ana.says("/poll amend P-1 question:Other?")
-    assert "1 person who voted is asked to vote again" in heard.text
+    response = await ana.says("/poll amend P-1 question:Other?")
+    assert "1 person who voted is asked to vote again" in response.text
     assert "You have not voted yet" in (await ben.says("/poll P-1")).text
-    assert "0 of 4 voted" in heard.post()
+    assert "0 of 4 voted" in response.post()
 
 
 async def test_more_time_counts_from_the_date_that_is_there(world: World) -> None:
@@ -154,10 +154,10 @@ async def test_a_poll_gets_more_time_once_for_a_reason(world: World) -> None:
     assert (await ana.says('/poll extend P-1 "in 6 days" "more time"')).why is ErrorCode.MALFORMED
     assert (await ana.says('/poll extend P-1 "in 500 days" "more time"')).why is ErrorCode.MALFORMED
     assert (await ana.says('/poll extend P-1 "in 9 days"')).why is ErrorCode.INCOMPLETE
-    heard = await ana.says('/poll extend P-1 "in 9 days" "the text came late"')
-    assert heard.text.startswith("New date: Thu 10 Dec, 09:00.\n")
-    assert heard.text.endswith("\nSaved: “the text came late”\n[1] Undo")
-    assert "Closes Thu 10 Dec, 09:00" in heard.post()
+    response = await ana.says('/poll extend P-1 "in 9 days" "the text came late"')
+    assert response.text.startswith("New date: Thu 10 Dec, 09:00.\n")
+    assert response.text.endswith("\nSaved: “the text came late”\n[1] Undo")
+    assert "Closes Thu 10 Dec, 09:00" in response.post()
     again = await ana.says('/poll extend P-1 "in 12 days" "even more time"')
     assert again.text == "This poll got more time already. That is possible once."
     await world.passes(days=8)
@@ -174,9 +174,9 @@ async def test_a_poll_closes_early_only_when_all_have_voted(world: World) -> Non
         await actor.says("/poll vote P-1 yes")
     assert (await ana.says("/poll close P-1")).why is ErrorCode.CONFLICT
     await dan.says("/poll vote P-1 no")
-    heard = await ana.says("/poll close P-1")
-    assert heard.ok
-    assert heard.outcome().startswith("Passed")
+    response = await ana.says("/poll close P-1")
+    assert response.ok
+    assert response.outcome().startswith("Passed")
     assert (await ana.says("/poll close P-1")).why is ErrorCode.CONFLICT
     assert told_of_the_week(await world.passes(days=8))
 
@@ -184,16 +184,16 @@ async def test_a_poll_closes_early_only_when_all_have_voted(world: World) -> Non
 async def test_a_cancelled_poll_keeps_its_votes_on_the_record(world: World) -> None:
     ana, ben, *_ = await one_poll(world)
     await ben.says("/poll vote P-1 no")
-    heard = await ana.says('/poll cancel P-1 reason:"asked too early"')
-    assert heard.text == "Cancelled: Adopt?\nSaved: “asked too early”\n[1] Undo  [2] Ask again"
-    assert heard.outcome() == "Cancelled. ana cancelled it.   ana: asked too early"
+    response = await ana.says('/poll cancel P-1 reason:"asked too early"')
+    assert response.text == "Cancelled: Adopt?\nSaved: “asked too early”\n[1] Undo  [2] Ask again"
+    assert response.outcome() == "Cancelled. ana cancelled it.   ana: asked too early"
     assert "asked too early" in (await ben.says("/poll P-1")).text
     assert await facts(world, "poll.withdrawn") == [{}], "it can open again, so nobody may look"
     assert "By stakeholder group" not in (await ana.says("/poll P-1")).text
     assert (await ben.says("/poll vote P-1 yes")).text.startswith("This poll was cancelled.")
     assert (await ben.says("/poll P-1 votes")).text == "This poll was cancelled.", "it will not close"
-    (told,) = (await world.passes(days=1)).told("ben")
-    assert "asked too early" in told, "he had voted"
+    (message,) = (await world.passes(days=1)).told("ben")
+    assert "asked too early" in message, "he had voted"
     (counted,) = await facts(world, "poll.counted")
     assert isinstance(counted["tally"], dict)
     assert counted["tally"]["overall"]["voted"] == 1
@@ -207,9 +207,9 @@ async def test_a_cancelled_poll_is_opened_again_with_its_votes(world: World) -> 
     assert "Only ana or a facilitator" in (await ben.says("/poll P-1 cancel")).text
     assert (await ana.says("/poll P-1 cancel")).text.startswith("Cancelled: Adopt?")
     assert "Only ana or a facilitator" in (await ben.says("/poll P-1 reopen")).text
-    back = await ana.presses("Undo")
-    assert back.text == "Undone: Adopt?"
-    assert any("1 of" in post and "Cancelled" not in post for post in back.posts)
+    reopened = await ana.presses("Undo")
+    assert reopened.text == "Undone: Adopt?"
+    assert any("1 of" in post and "Cancelled" not in post for post in reopened.posts)
     assert (await ana.says("/poll P-1 reopen")).text.startswith("This poll was not cancelled.")
     assert "Yes: 0. No: 1" in (await world.passes(days=8)).outcome()
 
@@ -250,8 +250,8 @@ async def test_what_is_cancelled_before_the_first_vote_leaves_no_numbers(world: 
 async def test_only_who_looks_after_it_changes_a_poll(world: World) -> None:
     _, ben, *_ = await one_poll(world)
     for line in ("amend P-1 question:Other?", 'extend P-1 "in 9 days" late', "close P-1", "nudge P-1"):
-        heard = await ben.says(f"/poll {line}")
-        assert (heard.why, heard.text) == (
+        response = await ben.says(f"/poll {line}")
+        assert (response.why, response.text) == (
             ErrorCode.NOT_ALLOWED,
             "Only ana or a facilitator can change this poll.",
         )
@@ -263,10 +263,10 @@ async def test_only_who_looks_after_it_changes_a_poll(world: World) -> None:
 async def test_the_channel_is_reminded_when_somebody_asks_for_it(world: World) -> None:
     ana, ben, *_ = await one_poll(world)
     await ben.says("/poll vote P-1 yes")
-    heard = await ana.says("/poll nudge P-1")
-    assert heard.text == "Reminded: the channel sees this poll again."
-    assert [post.channel for post in heard.step.posts] == ["#main"], "nobody gets a private message"
-    assert heard.post() == "Closes Tue 8 Dec, 09:00 (in 7 days): Adopt?"
+    response = await ana.says("/poll nudge P-1")
+    assert response.text == "Reminded: the channel sees this poll again."
+    assert [post.channel for post in response.step.posts] == ["#main"], "nobody gets a private message"
+    assert response.post() == "Closes Tue 8 Dec, 09:00 (in 7 days): Adopt?"
     again = await ana.says("/poll nudge P-1")
     assert again.why is ErrorCode.CONFLICT
     assert "The channel was reminded" in again.text

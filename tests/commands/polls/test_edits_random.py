@@ -1,5 +1,4 @@
-"""Edits, corrections, translations, cancellations and votes in any order, against a model that remembers what each
-voter had before their eyes."""
+"""Random edits, translations, cancellations and votes, checked against a model of what each voter read."""
 
 from __future__ import annotations
 
@@ -18,7 +17,7 @@ HEADING, PARTS = "P-1", ("P-1.1", "P-1.2", "P-1.3")
 MEANINGS = ("Keep the data secret", "Publish the data")
 FRENCH = ("Garder", "Publier", "-")
 Texts = dict[tuple[str, str], str]
-"""By poll and language; the first text has none."""
+"""Texts by poll and language. The original text has an empty language."""
 
 
 def meaning(text: str) -> str:
@@ -27,21 +26,25 @@ def meaning(text: str) -> str:
 
 @dataclass
 class Vote:
+    """A vote, and the texts that the voter had read."""
+
     choice: str
     read: Texts
     is_undisturbed: bool
-    """It was given on the newest texts, and since then only spelling was corrected or translations added."""
+    """Whether it was cast on the latest texts, with only spelling fixes or new translations since."""
 
 
 @dataclass
 class Model:
+    """The expected state of the poll."""
+
     texts: Texts = field(default_factory=dict)
     cancelled: set[str] = field(default_factory=set)
     votes: dict[tuple[str, str], Vote] = field(default_factory=dict)
-    """By voter and part."""
+    """Votes by voter and item."""
 
     def before(self, voter: str, part: str, texts: Texts | None = None) -> Texts:
-        """What they read to vote on a part. Ben reads French."""
+        """Return the texts that a voter reads to vote on an item. Ben reads French."""
         return {
             (poll, language): text
             for (poll, language), text in (texts or self.texts).items()
@@ -49,20 +52,20 @@ class Model:
         }
 
     def change(self, poll: str, language: str, text: str, *, is_spelling: bool = False) -> None:
-        was = self.texts.pop((poll, language), None)
+        previous = self.texts.pop((poll, language), None)
         if text != "-":
             self.texts[poll, language] = text
-        if is_spelling or was in (None, text):
+        if is_spelling or previous in (None, text):
             return
         if not language:
             self.texts.pop((poll, "fr"), None)
-        for (voter, part), vote in self.votes.items():
-            if poll in (HEADING, part) and (not language or voter == "ben"):
+        for (voter, item), vote in self.votes.items():
+            if poll in (HEADING, item) and (not language or voter == "ben"):
                 vote.is_undisturbed = False
 
     def may_count(self, vote: Vote) -> bool:
-        """All that they read still stands."""
-        return all(meaning(self.texts.get(which, "")) == meaning(text) for which, text in vote.read.items())
+        """Return whether everything that the voter read still has the same meaning."""
+        return all(meaning(self.texts.get(key, "")) == meaning(text) for key, text in vote.read.items())
 
     def must_count(self, voter: str, part: str, vote: Vote) -> bool:
         return vote.is_undisturbed or vote.read == self.before(voter, part)
@@ -70,7 +73,7 @@ class Model:
 
 @dataclass
 class Button:
-    """**Yes to all**, as it was shown once."""
+    """A **Yes to all** button, as it was shown at one time."""
 
     values: dict[str, str]
     texts: Texts
@@ -79,7 +82,7 @@ class Button:
 
 @pytest.mark.parametrize("seed", range(3))
 async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World, seed: int) -> None:
-    chance, people = Random(seed), await four(world)
+    rng, people = Random(seed), await four(world)
     ana, ben, cleo, _ = people
     world.stage.looks = False
     await ben.says("/settings français")
@@ -88,37 +91,37 @@ async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World
     buttons: list[Button] = []
     for _ in range(70):
         buttons.append(await shown(world, model))
-        poll, voter = chance.choice((HEADING, *PARTS)), chance.choice((ben, ben, cleo))
+        poll, voter = rng.choice((HEADING, *PARTS)), rng.choice((ben, ben, cleo))
         is_open = model.cancelled.isdisjoint((HEADING, poll))
-        match chance.choice(("vote", "vote", "press", "edit", "correct", "translate", "translate", "cancel")):
+        match rng.choice(("vote", "vote", "press", "edit", "correct", "translate", "translate", "cancel")):
             case "vote":
-                choice, parts = chance.choice(("yes", "no")), {poll} if poll in PARTS else {*PARTS}
+                choice, items = rng.choice(("yes", "no")), {poll} if poll in PARTS else {*PARTS}
                 line = f"/vote {poll} {choice}"
                 if poll == HEADING:
-                    parts -= model.cancelled
-                    line += " " + ", ".join(part[-1] for part in sorted(parts))
+                    items -= model.cancelled
+                    line += " " + ", ".join(item[-1] for item in sorted(items))
                 assert (await voter.says(line)).ok == is_open
-                for part in parts if is_open else ():
-                    model.votes[voter.name, part] = Vote(choice, model.before(voter.name, part), True)
+                for item in items if is_open else ():
+                    model.votes[voter.name, item] = Vote(choice, model.before(voter.name, item), True)
             case "press":
-                await press(world, model, voter, chance.choice(buttons[-4:]))
+                await press(world, model, voter, rng.choice(buttons[-4:]))
             case "edit":
-                text = chance.choice(MEANINGS)
+                text = rng.choice(MEANINGS)
                 if (await ana.says(f'/poll {poll} edit "{text}"')).ok:
                     model.change(poll, "", text)
             case "correct":
-                text = chance.choice(MEANINGS).replace("the", chance.choice(("the", "teh")))
+                text = rng.choice(MEANINGS).replace("the", rng.choice(("the", "teh")))
                 is_spelling = text != model.texts[poll, ""] and meaning(text) == meaning(
                     model.texts[poll, ""]
                 )
-                if not any(poll in (HEADING, part) for _, part in model.votes):
-                    continue  # Without votes it is an edit like any other.
-                heard = await ana.says(f'/poll {poll} edit "{text}" spelling:yes')
-                assert heard.ok == (is_open and is_spelling)
+                if not any(poll in (HEADING, item) for _, item in model.votes):
+                    continue  # Without votes, a correction is an ordinary edit.
+                response = await ana.says(f'/poll {poll} edit "{text}" spelling:yes')
+                assert response.ok == (is_open and is_spelling)
                 if is_open and is_spelling:
                     model.change(poll, "", text, is_spelling=True)
             case "translate":
-                text = chance.choice(FRENCH)
+                text = rng.choice(FRENCH)
                 if (await ana.says(f'/poll {poll} translate french question:"{text}"')).ok:
                     model.change(poll, "fr", text)
             case _:
@@ -130,45 +133,45 @@ async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World
 
 
 async def shown(world: World, model: Model) -> Button:
-    whole = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None))
-    assert whole is not None
-    values = {"group": "1", "poll": whole.key, "choice": "yes", "read": whole.digest}
+    poll = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None))
+    assert poll is not None
+    values = {"group": "1", "poll": poll.key, "choice": "yes", "read": poll.digest}
     return Button(values, dict(model.texts), {*PARTS} - model.cancelled)
 
 
 async def press(world: World, model: Model, voter: Actor, button: Button) -> None:
-    """It votes only on parts that it showed, and is for the texts of that time."""
+    """Click a button, which may vote only on the items and texts that it showed."""
     await voter.says("/vote P-1 -")
     if HEADING not in model.cancelled:
-        model.votes = {(name, part): vote for (name, part), vote in model.votes.items() if name != voter.name}
+        model.votes = {(name, item): vote for (name, item), vote in model.votes.items() if name != voter.name}
     request = replace(
         voter.request("/vote"), source=RequestSource.PRESS, line="", path="poll vote", given=button.values
     )
-    answer = await world.sends(request)
-    assert isinstance(answer, Reply)
+    response = await world.sends(request)
+    assert isinstance(response, Reply)
     if button == await shown(world, model):
-        assert answer.accepted == (HEADING not in model.cancelled)
-    for part in {*PARTS} - model.cancelled if answer.accepted else ():
-        assert part in button.parts
-        assert model.may_count(Vote("yes", model.before(voter.name, part, button.texts), False))
-        model.votes[voter.name, part] = Vote("yes", model.before(voter.name, part), True)
+        assert response.accepted == (HEADING not in model.cancelled)
+    for item in {*PARTS} - model.cancelled if response.accepted else ():
+        assert item in button.parts
+        assert model.may_count(Vote("yes", model.before(voter.name, item, button.texts), False))
+        model.votes[voter.name, item] = Vote("yes", model.before(voter.name, item), True)
 
 
 async def compare(world: World, model: Model) -> None:
-    def look(tx: UnitOfWork) -> tuple[dict[tuple[str, str], str], set[str]]:
-        parts = polls.list_items(tx, 1)
+    def query(tx: UnitOfWork) -> tuple[dict[tuple[str, str], str], set[str]]:
+        items = polls.list_items(tx, 1)
         counted = {
-            (vote.name, part.short): vote.choice
-            for part in parts
-            for vote in ballots.named_votes(tx, part.id, 0, 9)
+            (vote.name, item.short): vote.choice
+            for item in items
+            for vote in ballots.named_votes(tx, item.id, 0, 9)
         }
-        return counted, {part.short for part in parts if part.state == "withdrawn"}
+        return counted, {item.short for item in items if item.state == "withdrawn"}
 
-    counted, cancelled = await world.reads(look)
-    assert cancelled == ({*PARTS} if HEADING in model.cancelled else model.cancelled)
+    counted, canceled = await world.reads(query)
+    assert canceled == ({*PARTS} if HEADING in model.cancelled else model.cancelled)
     assert counted.keys() <= model.votes.keys()
-    for (voter, part), vote in model.votes.items():
-        if (voter, part) in counted:
-            assert (model.may_count(vote), counted[voter, part]) == (True, vote.choice), (voter, part)
+    for (voter, item), vote in model.votes.items():
+        if (voter, item) in counted:
+            assert (model.may_count(vote), counted[voter, item]) == (True, vote.choice), (voter, item)
         else:
-            assert not model.must_count(voter, part, vote), (voter, part)
+            assert not model.must_count(voter, item, vote), (voter, item)

@@ -1,4 +1,4 @@
-"""What cannot be asked or voted: each answered with what is wrong and what to do, changing nothing."""
+"""Invalid polls and votes: each error says what is wrong and what to do, and changes nothing."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ LONG = "x" * 3000
 async def test_a_poll_that_cannot_be_opened(world: World) -> None:
     ana, *_ = await four(world)
     before = await entries(world)
-    for line, field, said in [
+    for line, field, expected in [
         ("Where? method:choice", "options", "two answers at least"),
         ("Where? options:Geneva", "options", "two answers at least"),
         ('Where? options:"Geneva | geneva"', "options", "read alike: Geneva and geneva"),
@@ -51,34 +51,34 @@ async def test_a_poll_that_cannot_be_opened(world: World) -> None:
         (f'"{LONG}"', "question", "300 fit."),
         ('"Adopt\x07?"', "question", "control characters"),
     ]:
-        heard = await ana.says(f"/poll open question:{line}")
-        assert heard.why is ErrorCode.MALFORMED, line
-        assert said in heard.text
+        response = await ana.says(f"/poll open question:{line}")
+        assert response.why is ErrorCode.MALFORMED, line
+        assert expected in response.text
         assert isinstance(world.answer, Reply)
-        assert [fault.field for fault in world.answer.faults] == [field]
+        assert [error.field for error in world.answer.faults] == [field]
         assert await entries(world) == before
 
 
 async def test_all_faults_of_a_poll_are_told_together(world: World) -> None:
     ana, *_ = await four(world)
-    heard = await ana.says('/poll open "Where?" options:Geneva closes:yesterday link:nowhere')
-    for said in ("two answers", "has passed", "starts with https://"):
-        assert said in heard.text
+    response = await ana.says('/poll open "Where?" options:Geneva closes:yesterday link:nowhere')
+    for expected in ("two answers", "has passed", "starts with https://"):
+        assert expected in response.text
 
 
 async def test_consent_is_never_secret(world: World) -> None:
     ana, *_ = await four(world)
-    heard = await ana.says('/poll open "Adopt?" secret:yes method:consent')
-    assert heard.text.startswith("This way of voting is by name. Leave out secret:yes.")
+    response = await ana.says('/poll open "Adopt?" secret:yes method:consent')
+    assert response.text.startswith("This way of voting is by name. Leave out secret:yes.")
     assert "poll.opened" not in await entries(world)
 
 
 async def test_a_poll_without_anybody_on_the_roll(world: World) -> None:
-    """Whoever opens one could vote in it; still, a roll that cannot be read is never taken for all."""
+    """A proposer can normally vote, but an empty roll must never be taken to mean everyone."""
     await four(world)
     await observing(world)
 
-    def proposed(tx: UnitOfWork) -> str:
+    def get_error_text(tx: UnitOfWork) -> str:
         context = tx.context(
             AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main"), None
         )
@@ -94,11 +94,11 @@ async def test_a_poll_without_anybody_on_the_roll(world: World) -> None:
             group_or_none=context.group,
             membership_or_none=context.seat,
         )
-        with pytest.raises(CommandError) as refused:
+        with pytest.raises(CommandError) as raised:
             draft(ctx, Open(question="Adopt?"))
-        return refused.value.text.source if isinstance(refused.value.text, Text) else ""
+        return raised.value.text.source if isinstance(raised.value.text, Text) else ""
 
-    assert (await world.reads(proposed)).startswith("Nobody can vote here yet")
+    assert (await world.reads(get_error_text)).startswith("Nobody can vote here yet")
 
 
 async def test_a_scheduled_poll_that_nobody_could_vote_in_is_withdrawn(world: World) -> None:
@@ -111,28 +111,28 @@ async def test_a_scheduled_poll_that_nobody_could_vote_in_is_withdrawn(world: Wo
 
 
 async def observing(world: World) -> None:
-    """Everybody only watches now, which no command could bring about."""
+    """Make every member an observer, which no command allows."""
 
-    def watch(tx: UnitOfWork) -> None:
-        for seat in memberships.list_current(tx, 1):
-            memberships.get_row(tx, seat.id).role = Role.OBSERVER
+    def update_roles(tx: UnitOfWork) -> None:
+        for membership in memberships.list_current(tx, 1):
+            memberships.get_row(tx, membership.id).role = Role.OBSERVER
 
-    await world.app.store.write(watch)
+    await world.app.store.write(update_roles)
 
 
 async def test_a_member_does_not_open_polls_where_facilitators_do(world: World) -> None:
     ana, ben, *_ = await four(world)
     assert (await ana.says("/group charter propose balanced")).ok
-    heard = await ben.says('/poll open "Adopt?"')
-    assert heard.why is ErrorCode.NOT_ALLOWED
-    assert "facilitator" in heard.text
+    response = await ben.says('/poll open "Adopt?"')
+    assert response.why is ErrorCode.NOT_ALLOWED
+    assert "facilitator" in response.text
 
 
 async def test_what_a_member_cannot_do(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?"')
     before = await entries(world)
-    for line, why, said in [
+    for line, code, expected in [
         ("/poll vote P-1 maybe", ErrorCode.INCOMPLETE, "Choose from yes, no and abstain"),
         ("/poll vote P-9 yes", ErrorCode.NOT_FOUND, "There is no poll “P-9” in this group"),
         ("/poll vote draft yes", ErrorCode.INCOMPLETE, "This is not an answer here"),
@@ -141,24 +141,24 @@ async def test_what_a_member_cannot_do(world: World) -> None:
         ("/poll vote P-1 none", ErrorCode.CONFLICT, "You have not voted on this yet"),
         ("/poll close P-1", ErrorCode.NOT_ALLOWED, "facilitator"),
     ]:
-        heard = await ben.says(line)
-        assert heard.why is why, line
-        assert said in heard.text
+        response = await ben.says(line)
+        assert response.why is code, line
+        assert expected in response.text
         assert await entries(world) == before
 
 
 async def test_a_stranger_is_not_on_the_roll(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says('/poll open "Adopt?"')
-    # Until the first poll has closed, who joins can vote on it.
-    heard = await world.person("zoe").says("/poll vote P-1 yes")
-    assert heard.why is ErrorCode.NOT_ALLOWED
-    assert heard.text.startswith("You vote yes. Whom do you represent?")
+    # New members can vote until the first poll has closed.
+    response = await world.person("zoe").says("/poll vote P-1 yes")
+    assert response.why is ErrorCode.NOT_ALLOWED
+    assert response.text.startswith("You vote yes. Whom do you represent?")
     assert "Whom do you represent?" in (await world.person("zoe").says('/object P-1 "Too early"')).text
     await world.passes(days=8)
     await ana.says('/poll open "Again?"')
-    heard = await world.person("zoe").says("/poll vote P-2 yes")
-    assert heard.text == "This poll opened before you joined.\n[1] Join for the next one"
+    response = await world.person("zoe").says("/poll vote P-2 yes")
+    assert response.text == "This poll opened before you joined.\n[1] Join for the next one"
 
 
 async def test_who_leaves_and_joins_again_stands_on_the_roll_once(world: World) -> None:
@@ -191,9 +191,9 @@ async def test_a_poll_of_another_group_is_no_such_poll(world: World) -> None:
     await ana.says('/poll open "Adopt?"')
     for verb in ("vote P-3 yes", "show P-3", 'withdraw P-3 "no"'):
         other = await ana.says(f"/poll {verb}")
-        none = await ana.says(f"/poll {verb.replace('P-3', 'P-4')}")
+        missing = await ana.says(f"/poll {verb.replace('P-3', 'P-4')}")
         assert other.why is ErrorCode.NOT_FOUND
-        assert other.text.replace("P-3", "P-4") == none.text
+        assert other.text.replace("P-3", "P-4") == missing.text
 
 
 async def test_a_button_of_another_group_is_no_such_poll(world: World) -> None:
@@ -204,21 +204,21 @@ async def test_a_button_of_another_group_is_no_such_poll(world: World) -> None:
     await ana.says('/poll open "Adopt?"')
     coffee, tea = await _keys(world)
     for key in (coffee, "nothing"):
-        answer = await _presses(world, "ana", group="1", poll=key)
-        assert answer.why is ErrorCode.NOT_FOUND
-        assert "That poll is not in this group" in text_of(answer)
+        response = await _presses(world, "ana", group="1", poll=key)
+        assert response.why is ErrorCode.NOT_FOUND
+        assert "That poll is not in this group" in text_of(response)
     assert (await _presses(world, "ana", group="1", poll=tea)).accepted
 
 
 async def _keys(world: World) -> tuple[str, str]:
-    """The keys of the first polls of the second group (none: empty) and of the first."""
+    """Return the keys of the first polls of group 2 (empty if it has none) and of group 1."""
 
-    def look(tx: UnitOfWork) -> tuple[str, str]:
+    def query(tx: UnitOfWork) -> tuple[str, str]:
         tea, coffee = (polls.find_by_number(tx, group, 1, None) for group in (1, 2))
         assert tea is not None
         return coffee.key if coffee else "", tea.key
 
-    return await world.reads(look)
+    return await world.reads(query)
 
 
 async def _presses(world: World, name: str, **given: str) -> Reply:
@@ -230,9 +230,9 @@ async def _presses(world: World, name: str, **given: str) -> Reply:
         path="poll vote",
         given={**given, "choice": "yes"},
     )
-    answer = await world.sends(request)
-    assert isinstance(answer, Reply)
-    return answer
+    response = await world.sends(request)
+    assert isinstance(response, Reply)
+    return response
 
 
 async def test_an_old_button_after_the_close_says_when_it_closed(world: World) -> None:
@@ -241,17 +241,17 @@ async def test_an_old_button_after_the_close_says_when_it_closed(world: World) -
     assert "[1] Yes" in opened.post()
     _, key = await _keys(world)
     await world.passes(days=7)
-    answer = await _presses(world, "ben", group="1", poll=key)
-    assert answer.why is ErrorCode.CONFLICT
-    assert "Too late: this poll closed Tue 8 Dec, 09:00" in text_of(answer)
+    response = await _presses(world, "ben", group="1", poll=key)
+    assert response.why is ErrorCode.CONFLICT
+    assert "Too late: this poll closed Tue 8 Dec, 09:00" in text_of(response)
 
 
 async def test_an_objection_needs_its_reason(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?" method:consent')
-    heard = await ben.says("/poll vote P-1 object")
-    assert heard.why is ErrorCode.MALFORMED
-    assert "An objection needs its reason" in heard.text
+    response = await ben.says("/poll vote P-1 object")
+    assert response.why is ErrorCode.MALFORMED
+    assert "An objection needs its reason" in response.text
     assert "Votes so far: 0 of 4" in (await ben.says("/poll show P-1")).text
 
 
@@ -261,9 +261,9 @@ async def test_a_scheduled_poll_takes_no_ballots_and_shows_no_roll(world: World)
     assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.CONFLICT
     assert "fixed when voting opens" in (await ben.says("/poll P-1 voters")).text
     for line in ("/poll close P-1", "/poll nudge P-1", '/poll extend P-1 "in 9 days" "more time"'):
-        heard = await ana.says(line)
-        assert heard.why is ErrorCode.CONFLICT
-        assert "Voting opens" in heard.text
+        response = await ana.says(line)
+        assert response.why is ErrorCode.CONFLICT
+        assert "Voting opens" in response.text
 
 
 async def test_nothing_but_the_result_is_possible_once_the_time_has_passed(world: World) -> None:
@@ -279,25 +279,25 @@ async def test_nothing_but_the_result_is_possible_once_the_time_has_passed(world
         "/poll nudge P-1",
     )
     for line in lines:
-        answer = await at_once(world, close, ana, line)
-        assert isinstance(answer, Reply)
-        assert answer.why is ErrorCode.CONFLICT, text_of(answer)
+        response = await at_once(world, close, ana, line)
+        assert isinstance(response, Reply)
+        assert response.why is ErrorCode.CONFLICT, text_of(response)
     assert (await world.passes(hours=0)).outcome().startswith("Did not pass")
 
 
 async def test_what_follows_an_answer_is_its_reason(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says('/poll open "Adopt?" closes:"in 2 days"')
-    heard = await ana.says('/poll vote P-1 no "because it costs too much"')
-    assert "Saved: “because it costs too much”" in heard.text
+    response = await ana.says('/poll vote P-1 no "because it costs too much"')
+    assert "Saved: “because it costs too much”" in response.text
 
 
 async def test_the_same_question_is_not_opened_twice(world: World) -> None:
     ana, *_ = await four(world)
     assert (await ana.says('/poll "Tea?"')).ok
-    heard = await ana.says('/poll "tea?"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert "This question is open already." in heard.text
+    response = await ana.says('/poll "tea?"')
+    assert response.why is ErrorCode.CONFLICT
+    assert "This question is open already." in response.text
     assert (await ana.says('/poll "Tea?" "Green" "Black"')).ok, "it has other answers"
     assert (await ana.says('/poll "Tea?" "green" "black"')).why is ErrorCode.CONFLICT
     await ana.says('/poll "tea?"')
@@ -306,15 +306,15 @@ async def test_the_same_question_is_not_opened_twice(world: World) -> None:
 
 async def test_a_day_that_has_just_passed_is_not_taken_for_next_year(world: World) -> None:
     ana, *_ = await four(world)
-    heard = await ana.says('/poll "Tea?" "29 november"')
-    assert heard.text.startswith("Sun 29 Nov has passed. Do you mean Mon 29 Nov 2027?")
+    response = await ana.says('/poll "Tea?" "29 november"')
+    assert response.text.startswith("Sun 29 Nov has passed. Do you mean Mon 29 Nov 2027?")
     assert "Posted: Tea?" in (await ana.presses("Mon 29 Nov 2027")).text
 
 
 async def test_a_poll_that_the_rules_find_too_short_can_be_made_longer(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says("/group charter propose apache-lazy-consensus")
-    refused = await ana.says('/call "Adopt the draft" "in 2 days"')
-    assert refused.text == "The rules need 3 days. Your poll has 2 days.\n[1] Use 3 days  [2] Edit"
+    rejected = await ana.says('/call "Adopt the draft" "in 2 days"')
+    assert rejected.text == "The rules need 3 days. Your poll has 2 days.\n[1] Use 3 days  [2] Edit"
     await world.passes(minutes=5)
     assert "Closes Fri 4 Dec, 09:05 (in 3 days)." in (await ana.presses("Use 3 days")).post()

@@ -1,4 +1,4 @@
-"""Every way of voting as people live it: what passes, and what a single vote changes."""
+"""Each voting method end to end: what passes, and what a single vote changes."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ async def five(world: World) -> list[Actor]:
 
 
 async def polled(actors: list[Actor], number: int, asked: str, votes: str) -> None:
-    """The first of them asks; they vote in turn."""
+    """Let the first actor open a poll, and cast one vote per actor in order."""
     opened = await actors[0].says(f'/poll open "Adopt draft {number}?" {asked}')
     assert opened.ok, opened.text
     lines = (f"/poll vote P-{number} {choice}" for choice in votes.split())
@@ -40,7 +40,7 @@ DEBIAN = f"{RANKED} rule:debian"
 STV = f"{RANKED} rule:scottish-stv seats:2"
 
 
-# What is asked, the votes of ana, ben, cleo, dan and eve, and what the card says in the end.
+# Each row has the poll's arguments, the votes of Ana, Ben, Cleo, Dan and Eve, and the expected result.
 DECIDED = [
     ("method:gradients", "1 6 7", "Passed. Yes: 2. No: 1."),
     ("method:gradients", "1 6 8", "Did not pass. 2 in favour, but 1 person blocks it."),
@@ -65,12 +65,12 @@ DECIDED = [
 
 async def test_one_vote_makes_the_difference(world: World) -> None:
     actors = await five(world)
-    for number, (asked, votes, _) in enumerate(DECIDED, 1):
-        await polled(actors, number, asked, votes)
+    for number, (arguments, votes, _) in enumerate(DECIDED, 1):
+        await polled(actors, number, arguments, votes)
     await world.passes(days=7)
-    for number, (asked, votes, said) in enumerate(DECIDED, 1):
+    for number, (arguments, votes, expected) in enumerate(DECIDED, 1):
         shown = (await actors[0].says(f"/poll show P-{number}")).text
-        assert said in " ".join(shown.split()), (asked, votes)
+        assert expected in " ".join(shown.split()), (arguments, votes)
 
 
 WORDS = ("All for it", "For it", "For it, but", "No view", "Talk more", "Will follow", "Doubt it", "Block")
@@ -83,8 +83,8 @@ async def test_gradients_can_bear_the_words_of_the_group(world: World) -> None:
     assert (await ana.presses("1, All for it", on="P-1")).ok
     assert "6, Will follow" in (await ben.says('/poll vote P-1 "will follow"')).text
     assert "7, Doubt it" in (await cleo.says("/poll vote P-1 7")).text
-    heard = await ana.says('/poll open "Adopt?" method:gradients options:"Yes | No"')
-    assert "Gradients have 8 steps" in heard.text
+    response = await ana.says('/poll open "Adopt?" method:gradients options:"Yes | No"')
+    assert "Gradients have 8 steps" in response.text
 
 
 async def test_nobody_assents_by_silence_who_is_away(world: World) -> None:
@@ -102,8 +102,8 @@ async def test_nothing_that_is_kept_says_who_hummed_what(world: World) -> None:
     assert opened.ok, opened.text
     choices = ("loud none", "1=loud, 2=soft", "soft loud", "1=loud", "none")
     for actor, choice in zip(actors, choices, strict=True):
-        heard = await actor.says(f"/poll vote P-1 {choice}")
-        assert heard.ok, heard.text
+        response = await actor.says(f"/poll vote P-1 {choice}")
+        assert response.ok, response.text
     await world.passes(days=7)
     (closed,) = await facts(world, "poll.closed")
     result = closed["result"]
@@ -123,8 +123,8 @@ async def test_secret_rankings_are_published_only_where_that_was_announced(
     for actor, choice in zip(actors, ("1>2", "1>3", "1>2", "2>3>1", "2"), strict=True):
         assert (await actor.says(f"/poll vote P-1 {choice}")).ok
     await world.passes(days=7)
-    kept = {cell.table for cell in await tables(world) if "#2>#3>#1" in str(cell)}
-    assert kept == ({"poll"} if publish else set())
+    table_names = {cell.table for cell in await tables(world) if "#2>#3>#1" in str(cell)}
+    assert table_names == ({"poll"} if publish else set())
     assert ("Votes as a file" in (await actors[0].says("/poll P-1")).text) is bool(publish)
     shown = (await actors[0].says("/poll P-1 file")).text
     assert ("1 2 3 1 0" in shown) is bool(publish)
@@ -149,25 +149,25 @@ async def test_a_hum_is_for_it_and_then_against_it(world: World) -> None:
 
 async def test_a_search_for_a_time_closes_before_it(world: World) -> None:
     ana, *_ = await five(world)
-    asked = '/poll "When?" method:availability options:"4 december 14:00 | 5 december 14:00"'
-    assert "until Thu 3 Dec, 14:00." in (await ana.says(asked)).text
-    for line in (f'{asked} closes:"5 december" again:yes', '/poll P-1 extend "6 december" "late"'):
+    command = '/poll "When?" method:availability options:"4 december 14:00 | 5 december 14:00"'
+    assert "until Thu 3 Dec, 14:00." in (await ana.says(command)).text
+    for line in (f'{command} closes:"5 december" again:yes', '/poll P-1 extend "6 december" "late"'):
         assert "Some of these times come before the poll closes." in (await ana.says(line)).text
 
 
 async def test_a_time_to_meet_spares_everybody_s_night(world: World) -> None:
-    """In the evening of Paris it is night in Tokyo."""
+    """Evening in Paris is night in Tokyo."""
     ana, ben, cleo = world.people("ana", "ben", "cleo")
     assert (await ana.says('/group create "Tea" zone:Paris')).ok
-    for actor, region, zone in (
+    for actor, region, city in (
         (ana, "WEOG", "Paris"),
         (ben, "Asia-Pacific", "Tokyo"),
         (cleo, "WEOG", "Lisbon"),
     ):
         assert (await actor.says(f"/member join government region:{region}")).ok
-        assert (await actor.says(f"/settings zone:{zone}")).ok
-    moments = "3 march 2027 22:00 | 3 march 2027 10:00"
-    opened = await ana.says(f'/poll open "When do we meet?" method:availability options:"{moments}"')
+        assert (await actor.says(f"/settings zone:{city}")).ok
+    slots = "3 march 2027 22:00 | 3 march 2027 10:00"
+    opened = await ana.says(f'/poll open "When do we meet?" method:availability options:"{slots}"')
     assert opened.ok, opened.text
     for actor, choice in ((ana, "yes yes"), (ben, "1=yes, 2=yes"), (cleo, "1=maybe, 2=yes")):
         assert (await actor.says(f"/poll vote P-1 {choice}")).ok
@@ -178,7 +178,7 @@ async def test_a_time_to_meet_spares_everybody_s_night(world: World) -> None:
 
 async def test_what_a_method_cannot_be_asked(world: World) -> None:
     ana, *_ = await five(world)
-    for asked, said in [
+    for arguments, expected in [
         ("method:gradients secret:yes", "by name"),
         ('threshold:"2/3 each"', "Houses need method:houses"),
         ('method:hum options:"A | B" threshold:1/2', "cannot ask for a share"),
@@ -190,17 +190,17 @@ async def test_what_a_method_cannot_be_asked(world: World) -> None:
         ('method:ranked options:"A > B | C"', "look like numbers or lists"),
         ("method:ranked", "two answers at least"),
     ]:
-        heard = await ana.says(f'/poll open "Adopt?" {asked}')
-        assert not heard.ok
-        assert said in " ".join(heard.text.split())
+        response = await ana.says(f'/poll open "Adopt?" {arguments}')
+        assert not response.ok
+        assert expected in " ".join(response.text.split())
         assert "poll.opened" not in await entries(world)
 
 
 async def test_a_roll_of_two_is_too_small_for_debians_rule(world: World) -> None:
     ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT)
-    heard = await ana.says('/poll open "Who?" method:ranked rule:debian options:"A | B | None"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert "Debian's rule needs 3 people, and 2 can vote" in " ".join(heard.text.split())
+    response = await ana.says('/poll open "Who?" method:ranked rule:debian options:"A | B | None"')
+    assert response.why is ErrorCode.CONFLICT
+    assert "Debian's rule needs 3 people, and 2 can vote" in " ".join(response.text.split())
 
 
 async def test_details_tell_how_loud_a_hum_was_and_whom_a_time_suits(world: World) -> None:

@@ -1,4 +1,4 @@
-"""Thirty polls with one card: parts are voted on together or one by one, and each has its own result."""
+"""Multipart polls: items are voted on together or separately, and each has its own result."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ async def test_one_press_agrees_to_all_and_what_else_was_said_stays(world: World
     assert (await ben.presses("Agree to all")).text.startswith("You agree to all 5 parts.")
     assert (await ben.says('/object P-1.2 "Two years are too long"')).ok
     assert (await cleo.says('/object P-1 "The islands are missing" part:3')).ok
-    heard = await cleo.presses("Agree to all", on="P-1")
-    assert heard.text.startswith("You agree to 4 parts. What you said of 1 other stays.")
+    response = await cleo.presses("Agree to all", on="P-1")
+    assert response.text.startswith("You agree to 4 parts. What you said of 1 other stays.")
     assert (await dan.says("/vote P-1 agree")).ok
     assert "Objections to 2 and 3." in render_plain_text(world.card(REPORT).blocks, UserLocale())
     assert "2 objections wait for an answer: " + REPORT in (await ana.says("/me")).text
-    heard = await world.passes(days=7)
-    assert "3 of 5 passed. Passed: 1, 4 and 5. Did not pass: 2 and 3." in " ".join(heard.posts)
+    response = await world.passes(days=7)
+    assert "3 of 5 passed. Passed: 1, 4 and 5. Did not pass: 2 and 3." in " ".join(response.posts)
     assert (await dan.says("/decision list")).text.count("D-1") == 1
     assert "Passed." in (await dan.says("/decision show D-1.4")).text
     assert not (await dan.says("/decision show D-1.2")).ok
@@ -44,8 +44,8 @@ async def test_some_parts_are_chosen_in_a_window_or_by_their_numbers(world: Worl
     assert isinstance(world.answer, Form)
     yes, no, _ = world.answer.fields
     assert [choice.value for choice in yes.choices] == ["1", "2", "3", "4", "5"]
-    heard = await ben.fills(world.answer, **{yes.name: "1 | 2 | 3", no.name: "4"})
-    assert "Yes: 1–3\nNo: 4\n1 part waits for your vote: 5." in heard.text
+    response = await ben.fills(world.answer, **{yes.name: "1 | 2 | 3", no.name: "4"})
+    assert "Yes: 1–3\nNo: 4\n1 part waits for your vote: 5." in response.text
     assert REPORT in (await ben.says("/me")).text, "one part waits"
     assert (await ben.says("/vote P-1.5 no")).ok
     assert REPORT not in (await ben.says("/vote")).text
@@ -54,8 +54,8 @@ async def test_some_parts_are_chosen_in_a_window_or_by_their_numbers(world: Worl
     assert (await dan.says("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
     assert not (await dan.says("/vote P-1 yes 9")).ok
     assert "Votes so far: 3 of 4" in (await ana.says("/poll P-1")).text
-    heard = await world.passes(days=7)
-    assert "3 of 5 passed" in " ".join(heard.posts)
+    response = await world.passes(days=7)
+    assert "3 of 5 passed" in " ".join(response.posts)
 
 
 async def test_an_edited_part_asks_only_who_voted_on_it(world: World) -> None:
@@ -69,7 +69,7 @@ async def test_an_edited_part_asks_only_who_voted_on_it(world: World) -> None:
     assert "It changed" not in (await ben.says("/me")).text
     for line in ("/poll P-1.5 close", '/poll P-1.5 until friday "why"'):
         assert "All parts have the same time." in (await ana.says(line)).text
-    fay = world.person("fay")  # The group is new: who joins can vote, on each part, too.
+    fay = world.person("fay")  # The group is new, so a member who joins can vote on every item.
     await fay.says("/join government")
     assert (await fay.says("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
     await dan.says("/vote P-1 -")
@@ -78,18 +78,18 @@ async def test_an_edited_part_asks_only_who_voted_on_it(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("parts", "said"),
+    ("parts", "expected"),
     [
         ("5 Purpose | 5 Retention", "Two parts have the number 5. Give each its own."),
         ("|".join(f"Chapter {n}" for n in range(1, 102)), "100 parts at most. These are 101."),
         ("Purpose", "Write at least two parts, one per line."),
     ],
 )
-async def test_parts_that_cannot_be(world: World, parts: str, said: str) -> None:
+async def test_parts_that_cannot_be(world: World, parts: str, expected: str) -> None:
     ana, *_ = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    heard = await ana.says(f'/call "{REPORT}" parts:"{parts}"')
-    assert not heard.ok
-    assert said in heard.text
+    response = await ana.says(f'/call "{REPORT}" parts:"{parts}"')
+    assert not response.ok
+    assert expected in response.text
 
 
 async def test_who_votes_on_the_whole_votes_on_each_part(world: World) -> None:
@@ -120,16 +120,16 @@ async def test_planned_parts_open_under_the_rules_of_their_whole(world: World) -
     planned = await world.reads(lambda tx: charters.of_poll(tx, 1))
     assert (await ana.says("/group charter turnout 4")).ok
     await world.passes(days=3)
-    whole = await world.reads(lambda tx: charters.of_poll(tx, 1))
-    assert whole.version > planned.version
-    of_parts = await world.reads(
-        lambda tx: [charters.of_poll(tx, part.id) for part in polls.list_items(tx, 1)]
+    at_opening = await world.reads(lambda tx: charters.of_poll(tx, 1))
+    assert at_opening.version > planned.version
+    item_charters = await world.reads(
+        lambda tx: [charters.of_poll(tx, item.id) for item in polls.list_items(tx, 1)]
     )
-    assert of_parts == [whole] * 5
+    assert item_charters == [at_opening] * 5
 
 
-# "Subsequent Procedures" of the GNSO, January 2021: 42 topics, of which 25 had full consensus, 16 consensus, and one
-# strong support but significant opposition. The titles and people are ours.
+# The GNSO's "Subsequent Procedures" report of January 2021 had 42 topics: 25 with full consensus, 16 with
+# consensus, and one with strong support but significant opposition. The titles and people are invented.
 
 CONSENSUS, OPPOSED = "2, 5, 9, 13, 14, 17, 20, 21, 23, 25, 27, 30, 31, 33, 36, 40", "35"
 COUNTED = f"Adopted (Strong support but significant opposition): {OPPOSED}."
@@ -160,42 +160,42 @@ async def test_forty_two_topics_have_one_card_one_window_and_one_report(world: W
         assert (await person.says(f'/object P-1.{OPPOSED} "Auctions favour the rich"')).ok
     posts += (await world.passes(days=14)).step.posts
     await ana.says("/outcome P-1")
-    window = world.answer
-    assert isinstance(window, Form)
-    assert [field.input for field in window.fields] == [FieldType.TEXT] * 4 + [FieldType.LONG]
-    assert not (await ana.fills(window, rationale="All agree.")).ok, "an objection is no full consensus"
-    full, some, opposed, *_ = (field.name for field in window.fields)
-    given = {full: "others", some: CONSENSUS, opposed: OPPOSED}
-    heard = await ana.fills(window, rationale="Each objection was discussed twice.", **given)
-    assert "What does it mean?" in heard.text
-    heard = await ana.presses("Adopted")
-    assert COUNTED in heard.text
-    posts += heard.step.posts
-    about = (
+    outcome_form = world.answer
+    assert isinstance(outcome_form, Form)
+    assert [field.input for field in outcome_form.fields] == [FieldType.TEXT] * 4 + [FieldType.LONG]
+    assert not (await ana.fills(outcome_form, rationale="All agree.")).ok, "an objection is no full consensus"
+    full, some, opposed, *_ = (field.name for field in outcome_form.fields)
+    values = {full: "others", some: CONSENSUS, opposed: OPPOSED}
+    response = await ana.fills(outcome_form, rationale="Each objection was discussed twice.", **values)
+    assert "What does it mean?" in response.text
+    response = await ana.presses("Adopted")
+    assert COUNTED in response.text
+    posts += response.step.posts
+    poll_posts = (
         post for post in posts if post.channel == MAIN and (post.answered or post.text.startswith("P-1"))
     )
-    new = [post for post in about if not post.edited]
+    new = [post for post in poll_posts if not post.edited]
     assert len(new) <= 3, "a card, a reminder that goes again, and the outcome"
 
     pages = Pages(world.app.engine, "https://forum.example.org")
 
-    async def read(address: str) -> str:
+    async def read_page(address: str) -> str:
         return (await pages.answer(HttpRequest("GET", address, {}, {}, b""))).body.decode("utf-8-sig")
 
-    report = await read("/names/P-1")
+    report = await read_page("/names/P-1")
     assert COUNTED in report
     assert all(text in report for text in ("Each objection was discussed twice.", "Auctions favour the rich"))
-    head, *rows = csv.reader(io.StringIO(await read("/names/P-1.csv")))
-    assert head == ["Part", "Title", "Outcome", "Against"]
+    header, *rows = csv.reader(io.StringIO(await read_page("/names/P-1.csv")))
+    assert header == ["Part", "Title", "Outcome", "Against"]
     outcomes = [row[2] for row in rows]
-    assert [outcomes.count(each) for each in ("Full consensus", "Consensus")] == [25, 16]
+    assert [outcomes.count(outcome) for outcome in ("Full consensus", "Consensus")] == [25, 16]
     assert rows[34] == [
         "P-1.35",
         "Topic of chapter 35",
         "Adopted (Strong support but significant opposition)",
         "Civil society 2",
     ]
-    assert "<style>" in await read("/names/P-1.html")
-    assert "Topic of chapter 35" in await read("/names/P-1.35")
+    assert "<style>" in await read_page("/names/P-1.html")
+    assert "Topic of chapter 35" in await read_page("/names/P-1.35")
     assert (await cleo.says('/decision challenge D-1.35 "This is divergence"')).ok
     assert "D-1.35" in (await cleo.says("/decision list")).text

@@ -1,4 +1,4 @@
-"""A whole and its parts open, change and end together."""
+"""A multipart poll and its items open, change and close together."""
 
 from __future__ import annotations
 
@@ -37,8 +37,8 @@ async def test_an_edited_part_loses_only_its_own_votes(world: World) -> None:
     await ben.says("/vote P-1 agree")
     await cleo.says("/vote P-1 agree 1, 2")
     await dan.says("/vote")
-    heard = await ana.says('/poll P-1.3 edit "Salaries"')
-    assert "Part 3 changed" in heard.post()
+    response = await ana.says('/poll P-1.3 edit "Salaries"')
+    assert "Part 3 changed" in response.post()
     assert "Part 3 changed." in (await ben.says("/me")).text
     assert KEEP not in (await cleo.says("/me")).text
     assert (await dan.presses("Agree to all")).why is ErrorCode.CONFLICT, "he has not seen this part"
@@ -56,11 +56,11 @@ async def test_few_votes_do_not_decide_a_part_that_came_late(world: World) -> No
     await ana.says(f'/poll "{PUBLISH}" {THREE}')
     await world.passes(days=5, hours=12)
     await ana.says('/poll P-2.3 edit "Salaries"')
-    await dan.says("/poll recuse P-2 sure:yes")  # All parts follow their whole.
+    await dan.says("/poll recuse P-2 sure:yes")  # The recusal applies to every item.
     for voter in (ana, ben, cleo):
         await voter.says("/vote P-2 yes")
     await world.passes(days=2)
-    assert [(await ana.says(f"/decision show D-1.{part}")).ok for part in (1, 2, 3)] == [True, True, False]
+    assert [(await ana.says(f"/decision show D-1.{item}")).ok for item in (1, 2, 3)] == [True, True, False]
 
 
 async def test_a_call_stays_open_until_all_could_see_a_changed_part(world: World) -> None:
@@ -105,8 +105,8 @@ async def test_an_objection_stays_after_an_edit_and_a_press_for_all(world: World
     await ben.says('/object P-1.2 "Too much"')
     for edit in ('/poll P-1.2 edit "Streets"', f'/poll P-1 edit "{PUBLISH}"'):
         await ana.says(edit)
-        heard = await ben.presses("Agree to all", on="P-1")
-        assert heard.text.startswith("You agree to 2 parts. What you said of 1 other stays.")
+        response = await ben.presses("Agree to all", on="P-1")
+        assert response.text.startswith("You agree to 2 parts. What you said of 1 other stays.")
         assert "Objection to 2." in card(world)
     await world.passes(days=7)
     assert "Did not pass: 2." in card(world)
@@ -117,9 +117,9 @@ async def test_a_cancelled_part_holds_nothing_up_and_loses_nothing(world: World)
     for voter in (ana, ben, cleo):
         await voter.says("/vote P-1 agree")
     await ben.says('/object P-1.2 "Too much"')
-    cancelled = await ana.says("/poll P-1.2 cancel")
+    canceled = await ana.says("/poll P-1.2 cancel")
     assert (
-        "The other parts go on. 1 objection to it stays on the record, and needs no answer." in cancelled.text
+        "The other parts go on. 1 objection to it stays on the record, and needs no answer." in canceled.text
     )
     assert "Objection" not in card(world)
     await dan.says("/vote P-1 agree")
@@ -132,12 +132,12 @@ async def test_a_cancelled_part_holds_nothing_up_and_loses_nothing(world: World)
     await ana.says("/poll P-1 cancel")
     assert (await ana.says("/poll P-1.1 reopen")).text.startswith("This poll was cancelled.")
     await ana.says("/poll P-1 reopen")
-    assert [(await ben.says(f"/vote P-1.{part} agree")).ok for part in (1, 2, 3)] == [True, False, True]
+    assert [(await ben.says(f"/vote P-1.{item} agree")).ok for item in (1, 2, 3)] == [True, False, True]
     assert (await ana.says("/poll P-1 close")).ok
     assert (await ana.says("/poll P-1.2 reopen")).text.startswith("Too late: this poll closed")
     assert "Cancelled" in (await ben.says("/poll P-1.2")).text
     assert "Too much" in (await ben.says("/poll P-1.2")).text
-    assert [(await ana.says(f"/decision show D-1.{part}")).ok for part in (1, 2, 3)] == [True, False, True]
+    assert [(await ana.says(f"/decision show D-1.{item}")).ok for item in (1, 2, 3)] == [True, False, True]
 
 
 async def test_who_voted_on_all_but_a_cancelled_part_has_voted(world: World) -> None:
@@ -160,15 +160,15 @@ async def test_who_steps_aside_from_a_part_stays_so_when_others_come(world: Worl
     await cleo.says("/vote P-1.1 agree")
     await cleo.says('/object P-1.3 "Too much"')
     await cleo.says("/poll recuse P-1 sure:yes")
-    assert [await votes(ana, f"P-1.{part}") for part in (1, 3)] == [1, 1], "her votes are void"
+    assert [await votes(ana, f"P-1.{item}") for item in (1, 3)] == [1, 1], "her votes are void"
     assert "Objection" not in card(world)
 
 
 async def test_comments_on_parts_are_answered_after_the_close(world: World) -> None:
     ana, ben = await public(world)
     await ana.says(f'/call "{KEEP}" asks:comments {THREE}')
-    for part in (1, 2, 3):
-        assert (await ben.says(f'/comment P-1.{part} "Point {part}"')).ok
+    for item in (1, 2, 3):
+        assert (await ben.says(f'/comment P-1.{item} "Point {item}"')).ok
     await ana.says("/poll P-1.3 cancel")
     await world.passes(days=7)
     assert not (await ben.says('/comment P-1.1 "Late"')).ok

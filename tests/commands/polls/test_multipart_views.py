@@ -1,4 +1,4 @@
-"""A text in parts as the surface book has it: asked, objected to, closed, and its outcomes declared."""
+"""Multipart poll views, compared with the expected views."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ PARTS = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
 
 @played_once
 async def objected(world: World, rules: str = "") -> list[Actor]:
-    """Ana asks, Ben and Chloé agree to the rest."""
+    """Open Ana's call on five items. Ben and Chloé each object to one and agree to the rest."""
     people = await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)
     ana, ben, chloe, _ = people
     if rules:
         assert (await ana.says(f"/group charter propose {rules}")).ok
     assert (await ana.says(f'/call "{PROPOSAL}" parts:"{PARTS}"')).ok
-    for person, part in ((ben, 2), (chloe, 5)):
+    for person, item in ((ben, 2), (chloe, 5)):
         assert (await person.presses("Agree to all", on="P-1")).ok
-        assert (await person.says(f'/object P-1.{part} "It is too long"')).ok
+        assert (await person.says(f'/object P-1.{item} "It is too long"')).ok
     return people
 
 

@@ -1,4 +1,4 @@
-"""Polls as people live them: opened, voted on, closed, and what came out. How they read: test_views.py."""
+"""The poll life cycle: opening, voting, closing and results. See `test_views.py` for the cards."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ async def test_somebody_who_is_away_may_vote(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("asked", "votes", "came_out"),
+    ("question", "votes", "expected_outcome"),
     [
         ("Adopt? method:consent", [], "Nobody replied. This is no decision."),
         ("Adopt? method:consent", ["agree", "stand aside"], "Passed. 1 agreed. Nobody objects."),
@@ -83,13 +83,13 @@ async def test_somebody_who_is_away_may_vote(world: World) -> None:
         ),
     ],
 )
-async def test_what_comes_out(world: World, asked: str, votes: list[str], came_out: str) -> None:
+async def test_what_comes_out(world: World, question: str, votes: list[str], expected_outcome: str) -> None:
     actors = await four(world)
-    assert (await actors[0].says(f"/poll open question:{asked}")).ok
+    assert (await actors[0].says(f"/poll open question:{question}")).ok
     for actor, choice in zip(actors, votes, strict=False):
-        heard = await actor.says(f"/poll vote P-1 {choice}")
-        assert heard.ok, heard.text
-    assert (await world.passes(days=7)).outcome().startswith(came_out)
+        response = await actor.says(f"/poll vote P-1 {choice}")
+        assert response.ok, response.text
+    assert (await world.passes(days=7)).outcome().startswith(expected_outcome)
 
 
 async def test_people_without_a_stakeholder_group_count_in_the_whole_only(world: World) -> None:
@@ -151,8 +151,8 @@ async def test_a_poll_closes_once_however_often_it_is_closed(world: World) -> No
     for actor in actors:
         await actor.says("/poll vote P-1 yes")
     lines = ["/poll close P-1"] * 4
-    answers = await asyncio.gather(*(world.sends(actors[0].request(line)) for line in lines))
-    assert sum(isinstance(answer, Reply) and answer.accepted for answer in answers) == 1
+    responses = await asyncio.gather(*(world.sends(actors[0].request(line)) for line in lines))
+    assert sum(isinstance(response, Reply) and response.accepted for response in responses) == 1
     posts = [*(await world.passes(hours=0)).posts, *(await world.passes(days=8)).posts]
     assert sum(post.startswith("✓ Passed:") for post in posts) == 1
     assert (await entries(world, "P-1")).count("poll.closed") == 1
@@ -175,11 +175,10 @@ async def test_after_a_restart_a_poll_closes_late_without_losing_a_vote(world: W
 
 
 async def test_a_poll_opens_at_its_moment(world: World) -> None:
-    """Nothing is posted before. Who is a member then can vote."""
     ana, ben, *_ = await four(world)
-    heard = await ana.says('/poll open "Adopt?" opens:"in 2 days"')
-    assert "Voting opens Thu 3 Dec, 09:00" in heard.text
-    assert not heard.posts
+    response = await ana.says('/poll open "Adopt?" opens:"in 2 days"')
+    assert "Voting opens Thu 3 Dec, 09:00" in response.text
+    assert not response.posts
     assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.CONFLICT
     eve = world.person("eve")
     await eve.says("/member join government")
@@ -230,22 +229,22 @@ async def test_a_vote_that_came_by_phone_is_entered_by_a_facilitator(world: Worl
     ana, ben, *_ = await four(world)
     await ana.says('/member import "Amina, government"')
     await ana.says('/poll "Adopt the draft?"')
-    refused = await ben.says("/vote P-1 yes for:Amina")
-    assert refused.text == "Only facilitators can enter a vote for somebody else."
-    heard = await ana.says("/vote P-1 yes for:Amina")
+    rejected = await ben.says("/vote P-1 yes for:Amina")
+    assert rejected.text == "Only facilitators can enter a vote for somebody else."
+    response = await ana.says("/vote P-1 yes for:Amina")
     assert (
-        heard.text
+        response.text
         == "Vote of Amina: yes.\nAmina has no address here, so I cannot tell them.\nAdopt the draft?"
     )
-    assert "1 of 5 voted" in heard.post()
+    assert "1 of 5 voted" in response.post()
     assert (await entries(world, "P-1"))[-1] == "ballot.entered"
     assert (await ana.says("/vote P-1 no for:Amina")).ok, "a slip can be mended"
-    for line, said in (
+    for line, expected in (
         ("/vote P-1 yes for:@ben", "ben has an account in a chat, and votes there."),
         ("/vote P-2 yes for:Amina", "This ballot is secret, so everybody votes for themselves."),
     ):
         await ana.says('/poll "Who chairs?" Ben, Cleo secret:yes')
-        assert (await ana.says(line)).text == said
+        assert (await ana.says(line)).text == expected
 
 
 async def test_who_cannot_vote_is_told_before_a_window_opens(world: World) -> None:
@@ -264,8 +263,8 @@ async def test_results_that_come_within_five_minutes_share_one_reply(world: Worl
         await ana.says(f'/poll "{question}" closes:"in {minutes} minutes"')
     first = await world.passes(minutes=61)
     assert not [text for text in first.posts if text.startswith("No result: First?")], "it waits"
-    heard = await world.passes(minutes=4)
-    (told,) = [text for text in heard.posts if text.startswith("No result: First?")]
-    assert "No result: Second?" in told
+    response = await world.passes(minutes=4)
+    (post,) = [text for text in response.posts if text.startswith("No result: First?")]
+    assert "No result: Second?" in post
     later = await world.passes(minutes=10)
     assert len([text for text in later.posts if text.startswith("No result: Third?")]) == 1

@@ -1,4 +1,4 @@
-"""What binds a group: half of it decides at once, a few people after three working days, and nobody alone."""
+"""The default quorum: half the group decides at once, fewer after three working days, and nobody alone."""
 
 from __future__ import annotations
 
@@ -20,29 +20,29 @@ SILENCE = "Nobody replied. This is no decision."
 
 @played_once
 async def members(world: World, number: int) -> list[Actor]:
-    """A group of so many, whose first poll has closed."""
-    people = world.people(*(f"m{each}" for each in range(1, number + 1)))
+    """Create a group of the given size whose first poll has closed."""
+    people = world.people(*(f"m{index}" for index in range(1, number + 1)))
     assert (await people[0].says('/group create "Tea" stakeholders:none')).ok
-    await in_a_row(world, ((each, "/join") for each in people[1:]))
+    await in_a_row(world, ((member, "/join") for member in people[1:]))
     assert (await people[0].says(f'/poll "Shall we begin?" {HOUR}')).ok
     await world.passes(hours=1)
     return people
 
 
 async def result(world: World, number: int, line: str, votes: str, at: datetime | None = None) -> str:
-    """What the channel reads when it has closed. The first member asks, and they vote in turn; "-": not at all."""
+    """Open a poll as the first member, cast the votes in order ("-" skips a member), and return the outcome."""
     people = await members(world, number)
     if at is not None:
         await world.passes_until(at)
-    heard = await people[0].says(line)
-    assert heard.ok, heard.text
+    response = await people[0].says(line)
+    assert response.ok, response.text
     choices = zip(people, votes.split(), strict=False)
     await in_a_row(world, ((person, f"/vote P-2 {choice}") for person, choice in choices if choice != "-"))
     return (await world.passes(days=8)).outcome()
 
 
 @pytest.mark.parametrize(
-    ("number", "line", "votes", "at", "comes_out"),
+    ("number", "line", "votes", "opens_at", "expected_outcome"),
     [
         (5, f'/poll "Adopt?" {HOUR}', "yes yes no", None, "Passed. Yes: 2. No: 1."),
         (5, f'/poll "Adopt?" {HOUR}', "yes", None, ADVICE.format("In favour. Yes: 1. No: 0.", 3)),
@@ -77,13 +77,13 @@ async def result(world: World, number: int, line: str, votes: str, at: datetime 
     ],
 )
 async def test_votes_or_time(
-    world: World, number: int, line: str, votes: str, at: datetime | None, comes_out: str
+    world: World, number: int, line: str, votes: str, opens_at: datetime | None, expected_outcome: str
 ) -> None:
-    assert comes_out in await result(world, number, line, votes, at)
+    assert expected_outcome in await result(world, number, line, votes, opens_at)
 
 
 @pytest.mark.parametrize(
-    ("strangers", "hours", "line", "comes_out"),
+    ("strangers", "hours", "line", "expected_outcome"),
     [
         (["mal"], 17.6, f'/poll "Adopt?" {HOUR}', ADVICE.format("In favour. Yes: 1. No: 0.", 7)),
         (
@@ -96,18 +96,18 @@ async def test_votes_or_time(
     ids=["one at 3:36", "three"],
 )
 async def test_strangers_decide_nothing_among_themselves(
-    world: World, strangers: list[str], hours: float, line: str, comes_out: str
+    world: World, strangers: list[str], hours: float, line: str, expected_outcome: str
 ) -> None:
     await members(world, 12)
     await world.passes(hours=hours)
     people = world.people(*strangers)
-    for each in people:
-        assert (await each.says("/join")).ok
+    for actor in people:
+        assert (await actor.says("/join")).ok
     assert (await people[0].says(line)).ok
-    for each in people:
-        assert (await each.says("/vote P-2 yes")).ok
+    for actor in people:
+        assert (await actor.says("/vote P-2 yes")).ok
     posts = (await world.passes(days=7)).posts
-    assert any(comes_out in post for post in posts), posts
+    assert any(expected_outcome in post for post in posts), posts
     assert not await facts(world, "decision.adopted")
 
 
@@ -126,14 +126,14 @@ async def test_a_call_under_the_rules_of_an_igf_initiative_needs_a_reply(world: 
     assert (await world.passes(days=7)).outcome().startswith(SILENCE)
 
 
-# What people read
+# Messages
 
 
 async def test_who_asks_reads_that_more_time_needs_fewer_votes(world: World) -> None:
     people = await members(world, 12)
-    heard = await people[0].says(f'/poll "Adopt?" {HOUR}')
-    assert "6 must vote, because it is short.\nFrom Fri 4 Dec on, 3 are enough." in heard.text
-    assert "0 of 12 voted, 6 needed." in heard.post()
+    response = await people[0].says(f'/poll "Adopt?" {HOUR}')
+    assert "6 must vote, because it is short.\nFrom Fri 4 Dec on, 3 are enough." in response.text
+    assert "0 of 12 voted, 6 needed." in response.post()
     assert "0 of 12 voted, 3 needed." in (await people[0].presses("More days")).post()
     (extended,) = await facts(world, "poll.extended")
     assert extended["closes"] == "2026-12-04T10:00:00.000000Z"
@@ -146,8 +146,8 @@ async def test_more_time_that_is_undone_needs_the_votes_of_before(world: World, 
     await ana.says(f'/poll P-2{".1" if parts else ""} edit "Salaries"')
     await ana.says('/poll P-2 until "in 7 days" "It came late"')
     assert (await ana.presses("Undo")).ok
-    for each in others[:3]:
-        await each.says("/vote P-2 yes")
+    for actor in others[:3]:
+        await actor.says("/vote P-2 yes")
     assert (await world.passes(hours=1)).outcome().startswith("In favour.")
 
 
@@ -159,18 +159,19 @@ async def test_no_translation_hides_that_a_poll_is_about_the_rules(world: World)
 
 async def test_friends_read_nothing_of_it(world: World) -> None:
     people = await members(world, 6)
-    heard = await people[0].says(f'/poll "Pizza tonight?" {HOUR}')
+    response = await people[0].says(f'/poll "Pizza tonight?" {HOUR}')
     assert (
-        heard.text == "Posted: Pizza tonight?\n6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit"
+        response.text
+        == "Posted: Pizza tonight?\n6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit"
     )
 
 
 async def test_nobody_decides_alone_in_a_group_of_two(world: World) -> None:
     ana, ben = await members(world, 2)
-    for voter, comes_out in ((ana, "2 votes decide."), (ben, "Passed")):
+    for voter, expected_outcome in ((ana, "2 votes decide."), (ben, "Passed")):
         await ana.says(f'/poll "Adopt?" {HOUR} again:yes')
         await voter.presses("Yes")
-        assert comes_out in (await world.passes(hours=1)).outcome()
+        assert expected_outcome in (await world.passes(hours=1)).outcome()
 
 
 async def test_who_is_alone_decides_alone(world: World) -> None:
@@ -181,14 +182,14 @@ async def test_who_is_alone_decides_alone(world: World) -> None:
 
 
 async def test_a_vote_that_the_asker_entered_for_somebody_does_not_help(world: World) -> None:
-    """Else a coordinator could put names on the list, and vote for them."""
+    """Otherwise a coordinator could import names and vote for them."""
     ana, *_ = await members(world, 3)
     await ana.says('/member import "Xena | Yann | Zoe"')
     await ana.says(f'/poll "Adopt?" {HOUR}')
     await ana.presses("Yes")
     for name in ("Xena", "Yann", "Zoe"):
-        heard = await ana.says(f"/vote P-2 yes for:{name}")
-        assert heard.ok, heard.text
+        response = await ana.says(f"/vote P-2 yes for:{name}")
+        assert response.ok, response.text
     assert "Yes: 4. No: 0. This is advice: 6 votes decide." in (await world.passes(hours=1)).outcome()
 
 
@@ -207,8 +208,8 @@ async def test_advice_never_reads_as_a_decision(world: World) -> None:
     await people[0].says(f'/poll "What do we eat?" Pizza, Sushi {HOUR} binding:no')
     for person, choice in zip(people, ("Pizza", "Pizza", "Sushi", "Pizza"), strict=False):
         await person.presses(choice)
-    heard = await world.passes(hours=1)
-    assert heard.outcome() == "Pizza leads. Pizza 3, Sushi 1. This is advice."
+    response = await world.passes(hours=1)
+    assert response.outcome() == "Pizza leads. Pizza 3, Sushi 1. This is advice."
     minutes = (await people[0].says("/poll P-2 minutes")).text
     assert "The group was asked: “What do we eat?” Pizza leads. Pizza 3, Sushi 1." in " ".join(
         minutes.split()
@@ -217,7 +218,7 @@ async def test_advice_never_reads_as_a_decision(world: World) -> None:
     assert week.startswith("This week\nNot decided: Shall we begin? No result.\nWhat do we eat? Pizza leads.")
 
 
-# Before and after
+# Closing early
 
 
 async def test_a_poll_can_close_once_no_missing_vote_changes_the_result(world: World) -> None:
@@ -238,10 +239,10 @@ async def test_what_a_group_decides_about_its_rules_nobody_holds_up(world: World
     assert (await ana.says("/member role @m2 coordinator")).ok
     assert (await ana.says("/group charter propose consent")).ok
     for line in ('/poll P-2 cancel "No need"', '/poll P-2 until "in 300 days" "Later"', "/poll P-2 close"):
-        heard = await ben.says(line)
-        assert heard.text.startswith("Only m1 can change this poll. Members decide"), heard.text
-    heard = await ana.says('/poll P-2 edit "Tea at noon?"')
-    assert heard.text.startswith("The question says what will be done."), heard.text
+        response = await ben.says(line)
+        assert response.text.startswith("Only m1 can change this poll. Members decide"), response.text
+    response = await ana.says('/poll P-2 edit "Tea at noon?"')
+    assert response.text.startswith("The question says what will be done."), response.text
     for person in people:
         await person.presses("Yes", on="P-2")
     assert (await ana.says("/poll P-2 close")).text.startswith(
@@ -252,26 +253,24 @@ async def test_what_a_group_decides_about_its_rules_nobody_holds_up(world: World
     assert "Consent. Version 2" in (await ana.says("/group charter")).text
 
 
-# What somebody tries alone
+# Attempts to decide alone
 
 
 async def test_a_question_that_was_changed_late_needs_half_of_the_group(world: World) -> None:
-    """Few votes decide only what people had time to read."""
+    """The lower quorum applies only to text that members had time to read."""
     people = await members(world, 9)
-    asker, *others = people
-    assert (await asker.says('/poll "Tea at noon?" closes:"in 7 days"')).ok
+    proposer, *others = people
+    assert (await proposer.says('/poll "Tea at noon?" closes:"in 7 days"')).ok
     await world.passes(days=5)
-    changed = await asker.says('/poll P-2 edit "Give m1 the budget?"')
+    changed = await proposer.says('/poll P-2 edit "Give m1 the budget?"')
     assert "0 of 9 voted, 5 needed." in changed.post()
-    assert "3 needed." in (await asker.says('/poll P-2 until "in 5 days" "Time to read"')).post()
-    for each in (asker, *others[:2]):
-        assert (await each.says("/vote P-2 yes")).ok
+    assert "3 needed." in (await proposer.says('/poll P-2 until "in 5 days" "Time to read"')).post()
+    for actor in (proposer, *others[:2]):
+        assert (await actor.says("/vote P-2 yes")).ok
     assert "Passed" in "\n".join((await world.passes(days=5)).posts)
 
 
 async def test_who_asks_has_no_second_voice(world: World) -> None:
-    """Neither by a substitute, nor by votes that a facilitator enters for others, nor by declaring what hardly anybody
-    answered."""
     people = await members(world, 9)
     ana, mal = people[0], people[1]
     for line in (
@@ -283,8 +282,8 @@ async def test_who_asks_has_no_second_voice(world: World) -> None:
     sock = world.person("sock")
     assert (await mal.says('/call "By a substitute" "in 7 days"')).ok
     assert (await ana.says('/poll "By entered votes" closes:"in 7 days"')).ok
-    for who in ("Kim Lee", "Bo Ray", "Li Wu", "Al Fox"):
-        assert (await mal.says(f'/poll vote P-3 yes for:"{who}"')).ok
+    for name in ("Kim Lee", "Bo Ray", "Li Wu", "Al Fox"):
+        assert (await mal.says(f'/poll vote P-3 yes for:"{name}"')).ok
     assert (await people[2].says('/poll "By a declaration" method:rough-consensus closes:"in 1 hour"')).ok
     assert (await people[2].says("/vote P-4 live")).ok
     await world.passes(hours=1)
@@ -303,8 +302,8 @@ async def test_who_asks_has_no_second_voice(world: World) -> None:
 @pytest.mark.parametrize("line", ["/member role @{} observer", '/member remove @{} "Bye"'])
 async def test_nobody_is_alone_because_they_sent_the_others_away(world: World, line: str) -> None:
     people = await members(world, 5)
-    for each in people[1:]:
-        assert (await people[0].says(line.format(each.name))).ok
+    for actor in people[1:]:
+        assert (await people[0].says(line.format(actor.name))).ok
     assert (await people[0].says(f'/poll "Am I king?" {HOUR}')).ok
     assert (await people[0].says("/vote P-2 yes")).ok
     assert "Yes: 1. No: 0. This is advice." in (await world.passes(hours=1)).outcome()
@@ -331,17 +330,17 @@ async def test_members_change_how_many_must_vote(world: World) -> None:
     assert "After 3 days, 4 are enough." in (await ana.says("/group charter")).text
     await ana.presses("Change number")
     labels = [
-        format_text(each.label, UserLocale(), PlainMarkup()) for each in window(world).fields[0].choices
+        format_text(field.label, UserLocale(), PlainMarkup()) for field in window(world).fields[0].choices
     ]
     assert labels == ["The usual number: 4", "Half", "Three people", "Another number"]
     await ana.fills(window(world), turnout="another")
     second = window(world)
-    assert [each.input for each in second.fields] == [FieldType.TEXT]
+    assert [member.input for member in second.fields] == [FieldType.TEXT]
     assert "a number from 3 on" in (await ana.fills(second, turnout="2")).text
     await ana.fills(second, turnout="6")
     assert "After 3 days, 6 are enough." in (await ana.presses("Ask the group")).post()
-    for each in (ana, *others[:8]):
-        assert (await each.says("/vote P-2 yes")).ok
+    for choice in (ana, *others[:8]):
+        assert (await choice.says("/vote P-2 yes")).ok
     await world.passes(days=8)
     rules = (await others[0].says("/group charter")).text
     assert "More yes than no decides." in rules
@@ -355,9 +354,13 @@ async def test_a_group_starts_with_a_number_of_its_own(world: World) -> None:
     await ana.says("/group create")
     await ana.fills(window(world), name="Tea", rules="balanced", turnout="another", zone="Nowhere at all")
     await ana.presses("Edit")
-    assert "zone" in [each.name for each in window(world).fields], "a wrong city can be mended"
+    assert "zone" in [field.name for field in window(world).fields], "a wrong city can be mended"
     await ana.fills(window(world), name="Tea", rules="balanced", turnout="another", zone="Lima")
-    assert [each.name for each in window(world).fields] == ["stakeholders", "stakeholders others", "turnout"]
+    assert [field.name for field in window(world).fields] == [
+        "stakeholders",
+        "stakeholders others",
+        "turnout",
+    ]
     assert (await ana.fills(window(world), stakeholders="government | youth", turnout="15")).ok
     assert "15 members must vote." in (await ana.says("/group charter")).text
     assert "Half of the members must vote." in (await ana.says("/group charter turnout half")).text
@@ -375,7 +378,7 @@ async def test_a_refused_role_can_be_mended_after_another_number(world: World) -
     )
     assert "There is no role" in (await ana.fills(window(world), turnout="15")).text
     await ana.presses("Edit")
-    fields = {each.name: each.value for each in window(world).fields}
+    fields = {field.name: field.value for field in window(world).fields}
     assert (fields["name"], fields["turnout"]) == ("Tea", "15")
 
 

@@ -1,5 +1,4 @@
-"""Whatever people do in whatever order, and whenever the bot is restarted: the result is that of the
-last ballots, held against a reference that is a dictionary."""
+"""For any sequence of commands and restarts, a poll's result matches a simple reference model."""
 
 from __future__ import annotations
 
@@ -31,7 +30,7 @@ steps = st.lists(st.one_of(votes, votes, votes, unvotes, pauses, restarts, amend
 
 @dataclass(slots=True)
 class Reference:
-    """What must be: each person's last ballot on the present version, until 48 hours have passed."""
+    """A model of a 48-hour poll that counts each member's last ballot on the current version."""
 
     hours: int = 0
     version: int = 1
@@ -51,7 +50,7 @@ class Reference:
         return self.is_open and self.held.pop(name, None) is not None
 
     def amend(self) -> bool:
-        # People get 24 hours to read it, and to confirm their vote: half of the time of this poll.
+        # Voters need half the poll's duration, 24 hours, to read an edit and vote again.
         if not self.is_open or 48 - self.hours < 24:
             return False
         self.version += 1
@@ -80,21 +79,21 @@ async def play(url: str, steps: list[tuple[str, str, str]]) -> None:
         actors[OUTSIDE] = world.person(OUTSIDE)
         opened = await actors["ana"].says('/poll open "Adopt?" closes:"in 48 hours" group_threshold:1/2')
         assert opened.ok
-        for kind, who, choice in steps:
+        for kind, name, choice in steps:
             if kind == "vote":
-                heard = await actors[who].says(f"/poll vote P-1 {choice}")
-                assert heard.ok == reference.vote(who, choice), heard.text
+                response = await actors[name].says(f"/poll vote P-1 {choice}")
+                assert response.ok == reference.vote(name, choice), response.text
             elif kind == "unvote":
-                heard = await actors[who].says("/poll vote P-1 none")
-                assert heard.ok == reference.unvote(who), heard.text
+                response = await actors[name].says("/poll vote P-1 none")
+                assert response.ok == reference.unvote(name), response.text
             elif kind == "amend":
-                heard = await actors["ana"].says(f"/poll amend P-1 question:Version{reference.version}?")
-                assert heard.ok == reference.amend(), heard.text
+                response = await actors["ana"].says(f"/poll amend P-1 question:Version{reference.version}?")
+                assert response.ok == reference.amend(), response.text
             elif kind == "restart":
                 await world.restarts()
             else:
-                await world.passes(hours=int(who))
-                reference.hours += int(who)
+                await world.passes(hours=int(name))
+                reference.hours += int(name)
         await world.passes(hours=max(0, 48 - reference.hours))
         assert await counted(world) == reference.counts()
         assert "fit together" in (await actors["ana"].says("/record verify")).text
@@ -103,15 +102,15 @@ async def play(url: str, steps: list[tuple[str, str, str]]) -> None:
 
 
 async def counted(world: World) -> Counter[tuple[str, str]]:
-    """What came out, by stakeholder group and choice."""
+    """Return the closed poll's counts by stakeholder group and choice."""
     from commands.polls.handlers.closing.result_json import load_result
 
-    def look(tx: UnitOfWork) -> str:
+    def query(tx: UnitOfWork) -> str:
         poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
         assert poll.state == "closed"
         return poll.result
 
-    result = load_result(await world.reads(look))
-    found = Counter({(line.stakeholder or "", pick): n for line in result.lines for pick, n in line.counts})
-    return +found
+    result = load_result(await world.reads(query))
+    counts = Counter({(line.stakeholder or "", pick): n for line in result.lines for pick, n in line.counts})
+    return +counts

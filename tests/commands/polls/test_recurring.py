@@ -1,4 +1,4 @@
-"""Polls that come again, each planned when the one before opens."""
+"""Recurring polls. Each round is scheduled when the previous one opens."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from tests.support.scenarios.poll_group import entries, four
 
 async def test_a_poll_comes_every_monday_until_somebody_stops_it(world: World) -> None:
     ana, ben, *_ = await four(world)
-    heard = await ana.says('/poll "Are you well?" every:monday')
-    assert "Voting opens Mon 7 Dec, 09:00" in heard.text
-    assert "It comes again every Monday at 09:00." in heard.text
-    assert not heard.posts
+    response = await ana.says('/poll "Are you well?" every:monday')
+    assert "Voting opens Mon 7 Dec, 09:00" in response.text
+    assert "It comes again every Monday at 09:00." in response.text
+    assert not response.posts
     first = await world.passes(days=7)
     assert any("Closes Mon 14 Dec, 09:00" in post for post in first.posts)
     assert (await ben.says("/vote P-1 yes")).ok
@@ -40,10 +40,10 @@ async def test_it_is_open_as_long_as_somebody_says(world: World) -> None:
 
 
 async def test_the_first_one_may_be_now(world: World) -> None:
-    """It is Tuesday, 9:00."""
+    """The clock starts on a Tuesday at 09:00."""
     ana, *_ = await four(world)
-    heard = await ana.says('/poll "Are you well?" "every tuesday 9:00"')
-    assert "Closes Tue 8 Dec, 09:00" in heard.post()
+    response = await ana.says('/poll "Are you well?" "every tuesday 9:00"')
+    assert "Closes Tue 8 Dec, 09:00" in response.post()
     again = await world.passes(days=7)
     assert any("Closes Tue 15 Dec, 09:00" in post for post in again.posts)
     await ana.says('/poll "Are you fine?" "every tuesday 9:00"')
@@ -65,14 +65,18 @@ async def test_what_would_flood_the_channel_is_refused(world: World) -> None:
     ana, *_ = await four(world)
     assert "once a day at most" in (await ana.says('/poll "Are you well?" every:hour')).text
     slots = 'options:"8 dec 9:00 | 9 dec 9:00"'
-    heard = await ana.says(f'/poll "When?" method:availability {slots} every:monday')
-    assert heard.text.startswith("These answers are dates")
+    response = await ana.says(f'/poll "When?" method:availability {slots} every:monday')
+    assert response.text.startswith("These answers are dates")
 
 
 def standing(world: World, text: str) -> list[str]:
-    """The messages of the channel that have this text, but for the pinned card."""
-    there = (each for each in world.stage.recorder.messages.values() if not each.view.is_pinned)
-    return [each.text for each in there if world.stage.shown(each.channel) == MAIN and text in each.text]
+    """List the channel's messages that contain the text, except the pinned card."""
+    unpinned = (message for message in world.stage.recorder.messages.values() if not message.view.is_pinned)
+    return [
+        message.text
+        for message in unpinned
+        if world.stage.shown(message.channel) == MAIN and text in message.text
+    ]
 
 
 async def test_a_check_in_is_one_card_and_no_proposal(world: World) -> None:
@@ -80,8 +84,8 @@ async def test_a_check_in_is_one_card_and_no_proposal(world: World) -> None:
     await ana.says('/poll "How is it going?" "Well, Slowly, Badly" every monday closes:"in 3 weeks"')
     await ana.says('/meet "15 dec 8:30" "Call"')
     await world.passes(days=6)
-    for who, answer in ((ana, "Slowly"), (ben, "Well"), (cleo, "Slowly")):
-        await who.says(f"/vote P-1 {answer}")
+    for voter, choice in ((ana, "Slowly"), (ben, "Well"), (cleo, "Slowly")):
+        await voter.says(f"/vote P-1 {choice}")
     await world.passes(days=7)
     (card,) = standing(world, "How is it going?")
     assert "Last time: Slowly 2, Well 1." in card
@@ -111,11 +115,11 @@ async def test_a_check_in_stops_after_three_rounds_without_an_answer(world: Worl
     ana, ben, *_ = await four(world)
     await ana.says('/poll "Are you well?" "every tuesday 9:00"')
     await ben.says("/vote P-1 yes")
-    heard = await world.passes(days=29)
+    response = await world.passes(days=29)
     assert await entries(world, "P-5") == ["poll.scheduled", "poll.unanswered"]
     (card,) = standing(world, "Are you well?")
     assert "Closed. Nobody voted." in card
-    assert "Check-in stopped after three rounds without an answer: Are you well?" in heard.told("ana")[-1]
+    assert "Check-in stopped after three rounds without an answer: Are you well?" in response.told("ana")[-1]
     await ana.says("/me")
     await ana.presses("Ask again")
     assert isinstance(world.answer, Form)

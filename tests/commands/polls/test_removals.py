@@ -1,4 +1,4 @@
-"""Who is removed has no say any more. Of those who never belonged to the group, nothing counts that is still open."""
+"""Removal ends a member's say. Removing an illegitimate member also voids their votes in open polls."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ OPEN_FOR_HOURS = 'closes:"in 4 hours"'
 
 @played_once
 async def with_strangers(world: World) -> tuple[Actor, Actor, Actor, Actor, Actor]:
-    """Ana, Ben and Cleo of a group that was there before, and Hal and Ivo, who let themselves in just now."""
+    """Return Ana, Ben and Cleo of an established group, and Hal and Ivo, who have just joined unapproved."""
     ana, ben, cleo, _ = await four(world)
     await formed(world)
     hal, ivo = world.people("hal", "ivo")
@@ -39,7 +39,7 @@ async def test_who_is_removed_cannot_vote_change_or_object(world: World) -> None
             assert (await actor.says(line)).why is ErrorCode.NOT_ALLOWED, line
         assert "Adopt?" not in (await actor.whispers("/inbox")).text
     assert (await cleo.says("/objection withdraw O-1")).why is ErrorCode.NOT_ALLOWED
-    # The vote that was given counts, and nobody waits for the others.
+    # The vote already cast still counts, and the other removed members are not awaited.
     await ana.says("/vote P-1 yes")
     assert (await ana.says('/object O-1 overrule "It is paid."')).ok
     assert "Yes: 2. No: 0" in (await ana.says("/poll close P-1 sure:yes")).text
@@ -79,7 +79,6 @@ async def test_votes_of_who_never_belonged_here_leave_open_polls(world: World) -
 
 
 async def test_nothing_tells_what_a_secret_vote_was_that_is_taken_out(world: World) -> None:
-    """Not even whether there was one."""
     ana, _, _, hal, _ = await with_strangers(world)
     await ana.says('/poll open "Adopt?" secret:yes')
     await hal.says("/vote P-1 no")
@@ -113,21 +112,21 @@ async def test_what_somebody_posted_is_cancelled_with_them(world: World) -> None
     assert not any("Gold!" in post for post in (await world.passes(days=2)).posts)
 
 
-@pytest.mark.parametrize("who", ["ben", "eve"])
-async def test_votes_of_members_are_not_taken_out(world: World, who: str) -> None:
-    """Ben has been here for 30 days, and Eve was added."""
+@pytest.mark.parametrize("name", ["ben", "eve"])
+async def test_votes_of_members_are_not_taken_out(world: World, name: str) -> None:
+    """Ben has been a member for 30 days, and Eve was added by a coordinator."""
     ana, *_ = await with_strangers(world)
     await world.passes(days=30)
     await ana.says("/member add @eve government")
-    refused = await ana.says(f'/member remove @{who} "Annoying." never:yes')
-    assert refused.why is ErrorCode.MALFORMED
-    assert f"The votes of {who} stay." in refused.text
-    assert (await ana.says(f"/member show @{who}")).ok, "still a member"
+    rejected = await ana.says(f'/member remove @{name} "Annoying." never:yes')
+    assert rejected.why is ErrorCode.MALFORMED
+    assert f"The votes of {name} stay." in rejected.text
+    assert (await ana.says(f"/member show @{name}")).ok, "still a member"
 
 
 async def test_the_window_offers_it_for_strangers_only(world: World) -> None:
     ana, *_ = await with_strangers(world)
     await ana.says("/member add @eve government")
-    for who, offered in (("hal", ["cancel", "never"]), ("eve", ["cancel"])):
-        form = await ana.opens(f"/member remove @{who}")
+    for name, offered in (("hal", ["cancel", "never"]), ("eve", ["cancel"])):
+        form = await ana.opens(f"/member remove @{name}")
         assert [choice.value for choice in form.fields[-1].choices] == offered

@@ -1,4 +1,4 @@
-"""A vote counts only for what its voter read, whatever is edited, and in whatever order."""
+"""Text versions: a vote counts only for the text that the voter read, whatever is edited afterwards."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ async def test_who_has_voted_is_told_what_changed_and_when_their_text_is_back(wo
     await ana.says(f'/poll P-1 edit "{PUBLISH}"')
     await cleo.says("/vote P-1 yes")
     await ana.says('/poll P-1 edit text:"It costs much."')
-    (told,) = (await world.passes(days=1)).told("ben")
-    assert f"The question was: “{KEEP}”\nThe background changed." in told
+    (message,) = (await world.passes(days=1)).told("ben")
+    assert f"The question was: “{KEEP}”\nThe background changed." in message
     inbox = (await cleo.says("/me")).text
     assert ("The background changed." in inbox, "The question was" in inbox) == (True, False)
 
     await dan.says("/vote P-1 no")
-    back = await ana.says(f'/poll P-1 edit "{KEEP}" text:"It costs nothing."')
-    assert "1 person who voted is asked to vote again. 1 person answered this text before." in back.text
-    assert "It is an earlier text, and its votes count again." in back.post()
-    (told,) = (await world.passes(days=2)).told("ben")
-    assert "Your vote counts.\nThe text that you answered is back." in told
+    restored = await ana.says(f'/poll P-1 edit "{KEEP}" text:"It costs nothing."')
+    assert "1 person who voted is asked to vote again. 1 person answered this text before." in restored.text
+    assert "It is an earlier text, and its votes count again." in restored.post()
+    (message,) = (await world.passes(days=2)).told("ben")
+    assert "Your vote counts.\nThe text that you answered is back." in message
     assert (await ben.says("/vote P-1 yes")).text.startswith("Your vote is already yes.")
     assert KEEP not in (await ben.says("/me")).text
     assert await votes(ana) == 1
@@ -40,10 +40,10 @@ async def test_a_window_is_for_the_answers_that_it_showed(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll "Where?" Geneva, Nairobi, Lima method:ranked')
     await ben.says('/vote P-1 "Geneva > Lima"')
-    typed = await ben.opens("/vote P-1")
+    stale_form = await ben.opens("/vote P-1")
     await ana.says('/poll P-1 edit options:"Lima, Nairobi, Geneva"')
     await ana.presses("Change answers")
-    assert (await ben.fills(typed, **{"choice 1": "#1"})).why is ErrorCode.CONFLICT
+    assert (await ben.fills(stale_form, **{"choice 1": "#1"})).why is ErrorCode.CONFLICT
     assert not any(field.value for field in (await ben.opens("/vote P-1")).fields), (
         "his first is Lima's place now"
     )
@@ -109,12 +109,12 @@ async def test_nobody_edits_what_a_meeting_agreed_on(world: World) -> None:
 
 async def test_a_translation_that_goes_takes_the_votes_of_its_readers_only(world: World) -> None:
     ana, ben, cleo, dan = await four(world)
-    for reader in (ben, dan):
-        await reader.says("/settings français")
+    for french_reader in (ben, dan):
+        await french_reader.says("/settings français")
     await ana.says(f'/poll "{PUBLISH}"')
-    await dan.says("/vote P-1 non")  # Before there was one.
-    wrong = '/poll P-1 translate french "Garder les données secrètes"'
-    await ana.says(wrong)
+    await dan.says("/vote P-1 non")  # Cast before any translation exists.
+    expected = '/poll P-1 translate french "Garder les données secrètes"'
+    await ana.says(expected)
     await ben.says("/vote P-1 oui")
     await cleo.says("/vote")
     assert "1 person who voted is asked to vote again." in (await ana.presses("Undo")).text
@@ -122,7 +122,7 @@ async def test_a_translation_that_goes_takes_the_votes_of_its_readers_only(world
     assert await votes(ana) == 2
     assert "français" in (await ben.says("/me")).text
 
-    assert "That counts again." in (await ana.says(wrong)).text
+    assert "That counts again." in (await ana.says(expected)).text
     await ana.says('/poll P-1 translate french "Publier les données"')
     assert await votes(ana) == 2
     await ben.says("/vote P-1 non")
@@ -172,7 +172,7 @@ async def test_secret_votes_keep_no_language(world: World) -> None:
     assert await votes(ana) == 0, "they are gone for good"
 
 
-# Only the spelling
+# Spelling corrections
 
 
 async def test_a_correction_keeps_the_votes_and_everybody_sees_it(world: World) -> None:
@@ -182,21 +182,22 @@ async def test_a_correction_keeps_the_votes_and_everybody_sees_it(world: World) 
     for voter in people:
         await voter.says("/vote P-1 yes")
     await ana.presses("Edit")
-    window = world.answer
-    assert isinstance(window, Form)
-    heard = await ana.fills(window, **{"question": "Fire the auditor?", "+spelling": "spelling"})
-    assert "4 people have answered. That stays, and they are told." in heard.text
-    assert "Spelling corrected Tue 1 Dec. Votes were kept." in heard.post()
+    form = world.answer
+    assert isinstance(form, Form)
+    response = await ana.fills(form, **{"question": "Fire the auditor?", "+spelling": "spelling"})
+    assert "4 people have answered. That stays, and they are told." in response.text
+    assert "Spelling corrected Tue 1 Dec. Votes were kept." in response.post()
     assert (await ana.says("/poll P-1 close")).text.startswith(
         "The spelling was corrected. Voters can check it"
     )
-    (told,) = (await world.passes(days=1)).told("ben")
-    assert "The spelling was corrected: “Hire” is now “Fire”." in told
+    (message,) = (await world.passes(days=1)).told("ben")
+    assert "The spelling was corrected: “Hire” is now “Fire”." in message
     assert (await ben.presses("No")).text.startswith("Changed: you now vote no.")
 
-    for further in ("Do not fire the auditor?", "Firm the auditor?"):  # The second one in two small steps.
-        asked = await ana.says(f'/poll P-1 edit "{further}" spelling:yes')
-        assert asked.text.startswith("This changes more than the spelling.")
+    # The second edit only looks small because of the earlier correction.
+    for further in ("Do not fire the auditor?", "Firm the auditor?"):
+        prompt = await ana.says(f'/poll P-1 edit "{further}" spelling:yes')
+        assert prompt.text.startswith("This changes more than the spelling.")
     await world.passes(days=5, hours=1)
     assert "That is too soon" in (await ana.says('/poll P-1 edit "Hire the auditor?" spelling:yes')).text
     await world.passes(days=1)
@@ -248,7 +249,7 @@ def test_no_answer_is_corrected_into_another_one() -> None:
     assert corrected_answers(("Ana", "Ann"), ("Ann", "Ana")) is None
 
 
-# Letters
+# Sign-on letters
 
 
 async def test_a_signature_is_for_the_letter_that_was_read(world: World) -> None:
@@ -260,10 +261,10 @@ async def test_a_signature_is_for_the_letter_that_was_read(world: World) -> None
     assert "“teh” is now “the”.\nYour signature counts." in (await ben.says("/me")).text
     zoe = world.person("zoe")
     await zoe.presses("Sign", on="P-1")
-    window = world.answer
-    assert isinstance(window, Form)
+    form = world.answer
+    assert isinstance(form, Form)
     await ana.says('/poll P-1 edit "Close the net"')
-    assert (await zoe.fills(window, whom="myself")).text.startswith("The letter has just changed.")
+    assert (await zoe.fills(form, whom="myself")).text.startswith("The letter has just changed.")
     assert "Nobody has signed yet." in (await ana.says("/poll P-1")).text
     assert "The question was: “Keep the net open”" in (await ben.says("/me")).text
     await ana.says('/poll P-1 edit "Close the harbour"')

@@ -1,4 +1,4 @@
-"""One question in several languages: each reader has their own, and the first text counts."""
+"""Poll translations: each reader sees their own language, and the original text is authoritative."""
 
 from __future__ import annotations
 
@@ -48,8 +48,8 @@ async def test_the_card_has_the_language_of_the_group_until_the_question_is_edit
     ana, ben, *_ = await four(world)
     await ben.says("/settings français")
     await ana.says('/poll "Adoptons-nous le texte ?" text:"Il a 3 pages."')
-    heard = await ana.says('/poll P-1 translate english "Do we adopt the text?" text:"It has 3 pages."')
-    assert "Do we adopt the text?" in heard.post()
+    response = await ana.says('/poll P-1 translate english "Do we adopt the text?" text:"It has 3 pages."')
+    assert "Do we adopt the text?" in response.post()
     assert (
         "First text, which counts: Adoptons-nous le texte ?\nIl a 3 pages."
         in (await ana.says("/poll P-1")).text
@@ -92,12 +92,12 @@ async def test_objections_and_decisions_show_the_question_in_the_readers_languag
 async def test_translations_that_would_mislead_are_refused(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says(QUESTION)
-    for answers, why in (
+    for options, expected in (
         ("Genève, Nairobi", "Translate all answers, in the same order: Geneva, Nairobi and Lima."),
         ("Lima, Nairobi, Genève", "“Lima” is the name of another answer, too. Keep their order."),
         ("Genève, genève, Lima", "These answers read alike: Genève and genève. Change one of them."),
     ):
-        assert (await ana.says(f'/poll P-1 translate fr "Où ?" {answers}')).text.startswith(why)
+        assert (await ana.says(f'/poll P-1 translate fr "Où ?" {options}')).text.startswith(expected)
     unknown = await ana.says('/poll P-1 translate klingon "nuqDaq?"')
     assert "I do not know the language “klingon”." in unknown.text
     assert (await ben.says(FRENCH)).text == "Only ana or a facilitator can change this poll."
@@ -111,8 +111,8 @@ async def test_a_translation_changes_no_question_that_people_have_answered(world
     await ana.says(QUESTION)
     await ana.says(FRENCH)
     await ben.says("/vote P-1 Geneva")
-    refused = await ana.says('/poll P-1 translate english "Where not?" Geneva, Nairobi, Lima')
-    assert refused.text.startswith("People have answered what they read."), "it would stand on the card"
+    rejected = await ana.says('/poll P-1 translate english "Where not?" Geneva, Nairobi, Lima')
+    assert rejected.text.startswith("People have answered what they read."), "it would stand on the card"
     assert (await ana.says(ARABIC)).ok, "nobody has read the poll in this language"
     assert (await ana.presses("Undo")).text.startswith("Undone:")
 
@@ -129,18 +129,18 @@ async def test_a_poll_that_comes_again_is_translated_already(world: World) -> No
 
 
 async def test_the_longest_question_in_many_languages_fits_each_platform(world: World) -> None:
-    """The stage looks at each answer."""
+    """The simulation checks every reply against the platforms' limits."""
     ana, ben, *_ = await four(world)
 
-    def answers(letter: str) -> str:
+    def make_options(letter: str) -> str:
         return "\n".join(f"{number} {letter * 90}" for number in range(25))
 
-    asked = {"question": "q" * 295, "options": answers("x"), "text": "word " * 790}
-    assert (await ana.fills(await ana.opens("/poll"), **asked)).ok
+    original = {"question": "q" * 295, "options": make_options("x"), "text": "word " * 790}
+    assert (await ana.fills(await ana.opens("/poll"), **original)).ok
     for number, language in enumerate("fr ar de es pt ru zh sw it nl pl tr".split()):
-        said = {"question": "Q" * 295, "options": answers(chr(97 + number)), "text": "mot " * 790}
+        translation = {"question": "Q" * 295, "options": make_options(chr(97 + number)), "text": "mot " * 790}
         form = await ana.opens("/poll P-1 translate")
-        assert (await ana.fills(form, poll="P-1", language=language, **said)).ok
+        assert (await ana.fills(form, poll="P-1", language=language, **translation)).ok
     assert "Français: QQQ" in (await ben.says("/poll P-1")).text
-    more = await ana.fills(await ana.opens("/poll P-1 translate"), poll="P-1", language="ja", **asked)
+    more = await ana.fills(await ana.opens("/poll P-1 translate"), poll="P-1", language="ja", **original)
     assert more.text == "A question can have 12 translations at most."

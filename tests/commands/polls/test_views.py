@@ -1,4 +1,4 @@
-"""Cards of polls and their results, as the surface book has them."""
+"""Poll cards and results, compared with the expected views."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.support.scenarios.twelve_members import DRAFT, PLACES, twelve, vote
 ALL: dict[str, Any] = {"closes": "Tue 8 Dec, 09:00", "m": 12, "name": "ana", "id": "P-1"}
 ACCESS = "Adopt the draft on rural access?"
 NEEDED = {"voted.": "voted, 3 needed."}
-"""Three votes decide a poll that is open for a week. Until they are there, the card says so."""
+"""The change to a card that has not yet reached the quorum of three for a week-long poll."""
 
 
 async def test_yes_or_no(world: World) -> None:
@@ -32,8 +32,10 @@ async def test_posted_means_posted(world: World) -> None:
     people = await twelve(world)
     await people[0].says(f'/poll "{DRAFT}"')
     assert isinstance(world.answer, Reply)
-    waits = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.SHUT_OUT)
-    shown = with_unposted(world.answer, [waits], (), world.now, world.app.store.capabilities, everywhere=True)
+    pending = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.SHUT_OUT)
+    shown = with_unposted(
+        world.answer, [pending], (), world.now, world.app.store.capabilities, everywhere=True
+    )
     as_in_book("waits", shown, question=DRAFT)
 
 
@@ -41,8 +43,8 @@ async def test_balanced_between_stakeholder_groups(world: World) -> None:
     people = await twelve(world, "balanced")
     await people[0].says(f'/poll "{DRAFT}"')
     await vote(people, *["Yes"] * 6)
-    seats = "civil society and youth"
-    as_in_book("poll-balanced", world.card("P-1"), question=DRAFT, n=6, seats=seats, **ALL)
+    stakeholders = "civil society and youth"
+    as_in_book("poll-balanced", world.card("P-1"), question=DRAFT, n=6, seats=stakeholders, **ALL)
 
 
 async def test_one_of_several(world: World) -> None:
@@ -100,10 +102,9 @@ async def test_a_call_for_consensus(world: World) -> None:
 
 
 async def test_a_planned_one(world: World) -> None:
-    """It has no card before it opens; who asked sees what it will be."""
     people = await twelve(world)
-    heard = await people[0].says(f'/poll "{DRAFT}" opens:thursday')
-    assert not heard.posts
+    response = await people[0].says(f'/poll "{DRAFT}" opens:thursday')
+    assert not response.posts
     later = await world.passes(days=3)
     assert DRAFT in later.post()
 
@@ -115,9 +116,9 @@ async def test_passed(world: World) -> None:
     people = await twelve(world)
     await people[0].says(f'/poll "{DRAFT}"')
     await vote(people, *["Yes"] * 7, "No", "No", "Abstain")
-    heard = await world.passes(days=7)
+    response = await world.passes(days=7)
     as_in_book("poll-passed", world.card("10 of 12"), **OVER)
-    assert "Passed: Send" in heard.post()
+    assert "Passed: Send" in response.post()
 
 
 async def test_the_one_reply(world: World) -> None:
@@ -162,14 +163,14 @@ async def test_blocked(world: World) -> None:
     await people[6].says(f'/objection raise P-1 "{reason}"')
     await vote(people[7:], *["Agree"] * 3)
     await world.passes(days=7)
-    said: dict[str, Any] = {
+    values: dict[str, Any] = {
         "proposal": ACCESS,
         "who": "chloé",
         "reason": reason,
         "closed": "Tue 8 Dec",
         "id": "P-1",
     }
-    as_in_book("poll-blocked", world.card("10 of 12"), **said)
+    as_in_book("poll-blocked", world.card("10 of 12"), **values)
 
 
 async def test_too_few(world: World) -> None:
@@ -192,16 +193,16 @@ async def test_too_few_for_a_decision(world: World) -> None:
 async def test_cancelled(world: World) -> None:
     people = await twelve(world)
     await people[0].says(f'/poll "{DRAFT}"')
-    why = "The board meets later. We ask again in January."
-    await people[0].says(f'/poll withdraw P-1 "{why}"')
-    said: dict[str, Any] = {
+    reason = "The board meets later. We ask again in January."
+    await people[0].says(f'/poll withdraw P-1 "{reason}"')
+    values: dict[str, Any] = {
         "question": DRAFT,
         "name": "ana",
         "closed": "Tue 1 Dec",
         "id": "P-1",
     }
-    as_in_book("poll-cancelled", world.card("P-1"), reason=why, **said)
-    assert why in (await people[1].says("/poll P-1")).text
+    as_in_book("poll-cancelled", world.card("P-1"), reason=reason, **values)
+    assert reason in (await people[1].says("/poll P-1")).text
 
 
 async def test_asking(world: World) -> None:

@@ -1,4 +1,4 @@
-"""Who sees what of a poll besides its details: lists, what waits for somebody, names, languages."""
+"""Who sees what of a poll outside its details: lists, the inbox, names and languages."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ async def test_nobody_ever_sees_a_secret_vote(world: World) -> None:
     assert "You voted no." in (await ben.says("/poll P-1")).text
     await world.passes(days=7)
     assert "See votes" not in (await ana.says("/poll P-1")).text
-    refused = await ana.says("/poll show P-1 part:votes")
-    assert (refused.why, refused.text) == (
+    rejected = await ana.says("/poll show P-1 part:votes")
+    assert (rejected.why, rejected.text) == (
         ErrorCode.NOT_ALLOWED,
         "This ballot is secret: nobody in the group can see a vote.",
     )
@@ -34,8 +34,8 @@ async def test_nobody_ever_sees_a_secret_vote(world: World) -> None:
 
 async def test_long_lists_of_names_have_pages(world: World) -> None:
     (ana,) = await seated(world, ana=GOVERNMENT)
-    list_ = " | ".join(f"person {number:02}, government" for number in range(30))
-    assert (await ana.says(f'/member import "{list_}"')).ok
+    member_list = " | ".join(f"person {number:02}, government" for number in range(30))
+    assert (await ana.says(f'/member import "{member_list}"')).ok
     await ana.says('/poll open "Adopt?"')
     first = await ana.says("/poll show P-1 part:voters")
     assert "person 23" in first.text
@@ -56,8 +56,8 @@ async def test_polls_are_listed_newest_first(world: World) -> None:
     await ben.says("/poll vote P-2 yes")
     await world.passes(days=1)
     lines = (await ben.says("/poll list")).text.splitlines()
-    told = ["Fourth? Cancelled", "Third? Opens", "Second? Closes", "First? No result"]
-    assert [line.startswith(said) for line, said in zip(lines[1:5], told, strict=True)] == [True] * 4
+    prefixes = ["Fourth? Cancelled", "Third? Opens", "Second? Closes", "First? No result"]
+    assert [line.startswith(prefix) for line, prefix in zip(lines[1:5], prefixes, strict=True)] == [True] * 4
     assert "You have voted." in lines[3]
     assert "First" not in (await ben.says("/poll list open")).text
     assert "Second" not in (await ben.says("/poll list search:first")).text
@@ -81,9 +81,9 @@ async def test_what_waits_for_a_vote_stands_in_the_inbox(world: World) -> None:
     await zoe.says('/poll open "Beans?"', "#coffee")
     await ana.says('/poll open "Later?"')
     await ana.says('/poll open "Sooner?" closes:"in 2 days"')
-    heard = (await ben.says("/me")).text
-    assert heard.index("Sooner? Closes") < heard.index("Later? Closes")
-    assert "Coffee: Beans? Closes" in heard
+    inbox = (await ben.says("/me")).text
+    assert inbox.index("Sooner? Closes") < inbox.index("Later? Closes")
+    assert "Coffee: Beans? Closes" in inbox
     for number in (1, 2):
         await ben.says(f"/poll vote P-{number} yes")
     assert "Later?" not in (await ben.says("/me")).text
@@ -98,11 +98,11 @@ async def test_who_asked_can_close_when_everybody_has_voted(world: World) -> Non
         assert "Everybody has voted" not in (await ana.says("/me")).text
         await actor.says("/poll vote P-1 yes")
     assert "Everybody has voted: Adopt?" in (await ana.says("/me")).text
-    message = await world.passes(days=1)
-    assert any("Everybody has voted: Adopt?" in told for told in message.told("ana")), "and is told so"
+    response = await world.passes(days=1)
+    assert any("Everybody has voted: Adopt?" in message for message in response.told("ana")), "and is told so"
     assert "Everybody has voted" not in (await ben.says("/me")).text
-    asked = await ana.presses("Close now")
-    assert "Close this poll now? Nobody can vote after that." in asked.text
+    prompt = await ana.presses("Close now")
+    assert "Close this poll now? Nobody can vote after that." in prompt.text
     closed = await ana.presses("Close poll")
     assert closed.text.startswith("✓ Passed. Yes: 4. No: 0.")
     late = await ana.presses("Close now")
@@ -130,17 +130,17 @@ async def test_questions_and_reasons_are_shown_as_they_were_typed(world: World) 
     assert "“{n} reasons”" in (await ben.says('/poll vote P-1 no reason:"{n} reasons"')).text
 
 
-@pytest.mark.parametrize("typed", ["P-1", "p1", "1", "p 1"])
-async def test_a_poll_is_named_as_people_type_it(world: World, typed: str) -> None:
+@pytest.mark.parametrize("text", ["P-1", "p1", "1", "p 1"])
+async def test_a_poll_is_named_as_people_type_it(world: World, text: str) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?"')
-    assert (await ben.says(f'/poll vote poll:"{typed}" yes')).ok
+    assert (await ben.says(f'/poll vote poll:"{text}" yes')).ok
 
 
 async def test_a_card_is_in_the_language_of_its_group_and_an_answer_in_its_readers(world: World) -> None:
     ana, ben, _ = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     await ben.says("/settings language:fr")
     assert "Closes Tue 8 Dec, 09:00" in (await ana.says('/poll open "Adopt?"')).post()
-    heard = await ben.says("/poll vote P-1 oui")
-    assert heard.ok
-    assert "déc." in heard.text
+    response = await ben.says("/poll vote P-1 oui")
+    assert response.ok
+    assert "déc." in response.text

@@ -1,4 +1,4 @@
-"""What people read when they vote, and the windows for several answers, rankings, points and times."""
+"""Vote confirmations, and the ballot forms for approval, ranked, scored and availability polls."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ async def test_a_reason_is_a_part_of_the_vote(world: World) -> None:
     await ana.says(f'/poll "{DRAFT}"')
     await ben.presses("Yes", on="P-1")
     await ben.presses("Add reason")
-    window = world.answer
-    assert isinstance(window, Form)
-    as_in_book("reason-window", window)
-    assert (await ben.fills(window, reason="It is short.")).text == "Saved: “It is short.”"
-    typed = await ben.says('/vote P-1 no "It is long."')
-    assert typed.text.splitlines()[:2] == ["Changed: you now vote no.", "Saved: “It is long.”"]
+    form = world.answer
+    assert isinstance(form, Form)
+    as_in_book("reason-window", form)
+    assert (await ben.fills(form, reason="It is short.")).text == "Saved: “It is short.”"
+    response = await ben.says('/vote P-1 no "It is long."')
+    assert response.text.splitlines()[:2] == ["Changed: you now vote no.", "Saved: “It is long.”"]
     assert "It is long" not in (await ana.says("/poll P-1")).text, "it appears when the vote does"
     await world.passes(days=7)
     assert "ben, no: It is long." in (await ana.says("/poll P-1")).text
@@ -43,18 +43,18 @@ async def test_a_secret_vote(world: World) -> None:
     await ana.says('/poll "Who facilitates until summer?" options:"Ben, Fay" secret:yes')
     await ben.presses("Ben", on="P-1")
     assert written(world.answer) == ["Your secret vote is counted: **Ben**."]
-    refused = await ben.says('/vote P-1 Ben reason:"I know him."')
-    assert refused.why is ErrorCode.MALFORMED
+    rejected = await ben.says('/vote P-1 Ben reason:"I know him."')
+    assert rejected.why is ErrorCode.MALFORMED
 
 
 async def test_several_answers(world: World) -> None:
     ana, ben, *_ = await twelve(world)
     await ana.says('/poll "Which days suit you?" options:"Monday, Tuesday, Thursday" method:approval')
     await ben.presses("Choose answers", on="P-1")
-    window = world.answer
-    assert isinstance(window, Form)
-    as_in_book("vote-several", window)
-    await ben.fills(window, choice="#1 | #3")
+    form = world.answer
+    assert isinstance(form, Form)
+    as_in_book("vote-several", form)
+    await ben.fills(form, choice="#1 | #3")
     assert written(world.answer) == [
         "Your answers: **Monday and Thursday**",
         f"You can change it until {UNTIL}. Names are shown after it closes.",
@@ -71,13 +71,13 @@ async def test_a_ranking(world: World) -> None:
     ana, ben, *_ = await twelve(world)
     await ana.says(f'/poll "Where do we meet?" options:"{PLACES}, Online" method:ranked')
     await ben.presses("Rank answers", on="P-1")
-    window = world.answer
-    assert isinstance(window, Form)
-    as_in_book("vote-ranked", window)
+    form = world.answer
+    assert isinstance(form, Form)
+    as_in_book("vote-ranked", form)
     order = {"choice 1": "#1", "choice 2": "#2", "choice 3": "#3", "choice 4": ""}
-    await ben.fills(window, **order)
+    await ben.fills(form, **order)
     as_in_book("voted-ranked", world.answer, closes=UNTIL)
-    await ben.fills(window, **{**order, "choice 1": "#2", "choice 3": "#2"})
+    await ben.fills(form, **{**order, "choice 1": "#2", "choice 3": "#2"})
     assert written(world.answer)[2] == "Geneva stood twice. It is number 1."
     assert (await ben.says("/vote P-1 2 1 3")).text.startswith("Your order: 1. Geneva 2. Nairobi 3. Lima")
 
@@ -87,12 +87,12 @@ async def test_a_long_ranking_goes_on(world: World) -> None:
     await ana.says('/poll "Which first?" options:"A1, B2, C3, D4, E5, F6, G7" method:ranked')
     await ben.says("/vote P-1 B2, A1, C3, D4, E5")
     await ben.presses("Rank more")
-    window = world.answer
-    assert isinstance(window, Form)
-    assert [field.name for field in window.fields] == ["choice 6", "choice 7"]
-    assert [choice.value for choice in window.fields[0].choices] == ["#6", "#7"]
-    heard = await ben.fills(window, **{"choice 6": "#7", "choice 7": ""})
-    assert heard.text.startswith("Your order: 1. B2 2. A1 3. C3 4. D4 5. E5 6. G7")
+    form = world.answer
+    assert isinstance(form, Form)
+    assert [field.name for field in form.fields] == ["choice 6", "choice 7"]
+    assert [choice.value for choice in form.fields[0].choices] == ["#6", "#7"]
+    response = await ben.fills(form, **{"choice 6": "#7", "choice 7": ""})
+    assert response.text.startswith("Your order: 1. B2 2. A1 3. C3 4. D4 5. E5 6. G7")
 
 
 async def test_points(world: World) -> None:
@@ -100,10 +100,10 @@ async def test_points(world: World) -> None:
     question = "Which topic comes first?"
     await ana.says(f'/poll "{question}" options:"Rural access, Prices, Spectrum" method:score')
     await ben.presses("Give points", on="P-1")
-    window = world.answer
-    assert isinstance(window, Form)
-    as_in_book("vote-score", window)
-    await ben.fills(window, **{"choice 1": "#1=5", "choice 2": "", "choice 3": "#3=2"})
+    form = world.answer
+    assert isinstance(form, Form)
+    as_in_book("vote-score", form)
+    await ben.fills(form, **{"choice 1": "#1=5", "choice 2": "", "choice 3": "#3=2"})
     assert written(world.answer)[0] == "Your points: **Rural access 5 and Spectrum 2**"
 
 
@@ -112,25 +112,25 @@ async def test_points_for_many_answers(world: World) -> None:
     topics = "Rural access, Prices, Spectrum, Schools, Health, Content, Youth"
     await ana.says(f'/poll "Which topic comes first?" options:"{topics}" method:score')
     await ben.presses("Give points", on="P-1")
-    window = world.answer
-    assert isinstance(window, Form)
-    empty = {field.name: "" for field in window.fields}
+    form = world.answer
+    assert isinstance(form, Form)
+    empty = {field.name: "" for field in form.fields}
     assert len(empty) == 5
-    heard = await ben.fills(window, **empty | {"choice 1": "#1=5", "choice 2": "#2=4"})
-    assert "More answers follow." in heard.text
+    response = await ben.fills(form, **empty | {"choice 1": "#1=5", "choice 2": "#2=4"})
+    assert "More answers follow." in response.text
     await ben.presses("Next")
-    window = world.answer
-    assert isinstance(window, Form)
-    as_in_book("vote-score-many", window)
-    heard = await ben.fills(window, **{"choice 6": "#6=0", "choice 7": "#7=1"})
-    assert heard.text.startswith("Your points: Rural access 5, Prices 4 and Youth 1")
-    assert "More answers follow." not in heard.text
+    form = world.answer
+    assert isinstance(form, Form)
+    as_in_book("vote-score-many", form)
+    response = await ben.fills(form, **{"choice 6": "#6=0", "choice 7": "#7=1"})
+    assert response.text.startswith("Your points: Rural access 5, Prices 4 and Youth 1")
+    assert "More answers follow." not in response.text
 
     await ben.presses("Change")
-    window = world.answer
-    assert isinstance(window, Form)
-    heard = await ben.fills(window, **empty | {"choice 1": "#1=0", "choice 2": "#2=4"})
-    assert heard.text.startswith("Your points: Prices 4 and Youth 1"), "the other page stays"
+    form = world.answer
+    assert isinstance(form, Form)
+    response = await ben.fills(form, **empty | {"choice 1": "#1=0", "choice 2": "#2=4"})
+    assert response.text.startswith("Your points: Prices 4 and Youth 1"), "the other page stays"
     assert (await ben.says("/vote P-1 Health=3")).text.startswith("Your points: Health 3\n"), (
         "a line says all"
     )
@@ -141,15 +141,15 @@ async def test_meeting_times(world: World) -> None:
     times = "9 dec 13:00 | 10 dec 7:00 | 10 dec 19:00"
     await ana.says(f'/poll "When do we talk about the budget?" options:"{times}" method:availability')
     await ben.presses("Choose times", on="P-1")
-    window = world.answer
-    assert isinstance(window, Form)
-    as_in_book("vote-times", window, change={"Nairobi": "UTC"})
-    empty = await ben.fills(window, **{"choice yes": "", "choice maybe": "", "choice none": ""})
+    form = world.answer
+    assert isinstance(form, Form)
+    as_in_book("vote-times", form, change={"Nairobi": "UTC"})
+    empty = await ben.fills(form, **{"choice yes": "", "choice maybe": "", "choice none": ""})
     assert "You chose nothing, so nothing was saved." in empty.text
-    none = await ben.fills(window, **{"choice yes": "", "choice maybe": "", "choice none": "none"})
+    none = await ben.fills(form, **{"choice yes": "", "choice maybe": "", "choice none": "none"})
     assert none.text.startswith("Your times: none suits you")
-    heard = await ben.fills(window, **{"choice yes": "#1=yes", "choice maybe": "#1=maybe | #3=maybe"})
-    assert heard.text.startswith("Your times: Wed 9 Dec, 13:00 and Thu 10 Dec, 19:00 maybe")
+    response = await ben.fills(form, **{"choice yes": "#1=yes", "choice maybe": "#1=maybe | #3=maybe"})
+    assert response.text.startswith("Your times: Wed 9 Dec, 13:00 and Thu 10 Dec, 19:00 maybe")
 
 
 async def test_vote_alone_shows_what_waits(world: World) -> None:
@@ -167,9 +167,9 @@ async def test_a_vote_is_taken_back(world: World) -> None:
     await ana.says(f'/poll "{DRAFT}"')
     await ben.says("/vote P-1 yes")
     await ben.says("/poll P-1")
-    taken = await ben.presses("Take my vote back")
-    assert taken.text.startswith("Your vote is taken back. You can vote again until")
-    assert "0 of 12 voted" in taken.post()
+    retracted = await ben.presses("Take my vote back")
+    assert retracted.text.startswith("Your vote is taken back. You can vote again until")
+    assert "0 of 12 voted" in retracted.post()
     assert (await ben.says("/vote P-1 none")).text == "You have not voted on this yet."
 
 
@@ -178,8 +178,8 @@ async def test_an_old_button_shows_the_new_question(world: World) -> None:
     await ana.says(f'/poll "{DRAFT}"')
     await ben.says("/vote")
     await ana.says('/poll P-1 edit "Send the second draft?"')
-    asked = await ben.presses("Yes")
-    assert asked.why is ErrorCode.CONFLICT
+    response = await ben.presses("Yes")
+    assert response.why is ErrorCode.CONFLICT
     assert written(world.answer) == [
         "# Send the second draft?",
         "The question has just changed. Please vote on this one.",
@@ -188,10 +188,10 @@ async def test_an_old_button_shows_the_new_question(world: World) -> None:
     assert (await ben.presses("Yes")).ok
     await ben.says("/poll P-1")
     await ben.presses("Add reason")
-    window = world.answer
-    assert isinstance(window, Form)
+    form = world.answer
+    assert isinstance(form, Form)
     await ana.says('/poll P-1 edit "Send the third draft?"')
-    again = await ben.fills(window, reason="It is better.")
+    again = await ben.fills(form, reason="It is better.")
     assert again.why is ErrorCode.CONFLICT
     assert "The question changed after you voted. Please vote again." in again.text
 

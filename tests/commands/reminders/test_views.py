@@ -1,4 +1,4 @@
-"""Reminders as the surface book has them."""
+"""Reminder views, compared with the expected views."""
 
 from __future__ import annotations
 

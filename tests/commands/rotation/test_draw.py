@@ -1,4 +1,4 @@
-"""Draws that anybody can repeat: the sources are published first, and the order comes out of their numbers."""
+"""Publicly verifiable draws of a rotation's order: sources are announced before their numbers are known."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ VALUES = ("3 7 21 30", "9319")
 async def announced(world: World) -> dict[str, Actor]:
     people = await four(world)
     await people["zed"].says(CREATE)
-    heard = await people["zed"].says(ANNOUNCE)
-    assert heard.ok, heard.text
-    assert "The order will be drawn" in heard.post()
-    assert "Who takes part: 1 ana, 2 ben, 3 cleo and 4 dan" in heard.post()
-    assert "EuroMillions of friday and DAX of friday" in heard.post()
+    response = await people["zed"].says(ANNOUNCE)
+    assert response.ok, response.text
+    assert "The order will be drawn" in response.post()
+    assert "Who takes part: 1 ana, 2 ben, 3 cleo and 4 dan" in response.post()
+    assert "EuroMillions of friday and DAX of friday" in response.post()
     return people
 
 
 async def test_the_order_is_what_anybody_gets_from_the_same_numbers(world: World) -> None:
     people = await announced(world)
-    heard = await people["zed"].says(f'/rota draw R-1 "{VALUES[0]} | {VALUES[1]}"')
+    response = await people["zed"].says(f'/rota draw R-1 "{VALUES[0]} | {VALUES[1]}"')
     pool = read_pool("ana\nben\ncleo\ndan")
-    expected = [pool[place - 1] for place in draw_order(VALUES, len(pool))]
-    assert f"Order: {', '.join(expected[:3])} and {expected[3]}" in heard.text
+    expected = [pool[position - 1] for position in draw_order(VALUES, len(pool))]
+    assert f"Order: {', '.join(expected[:3])} and {expected[3]}" in response.text
     assert 'convenor draw --pool FILE --source "3 7 21 30" --source "9319" --pick 4' in " ".join(
-        heard.post().split()
+        response.post().split()
     )
     assert (await holders(world))[:4] == expected
     (entry,) = await facts(world, "rota.drawn")
@@ -48,23 +48,23 @@ async def test_the_order_is_what_anybody_gets_from_the_same_numbers(world: World
 async def test_numbers_need_an_announcement(world: World) -> None:
     people = await four(world)
     await people["zed"].says(CREATE)
-    heard = await people["zed"].says('/rota draw R-1 "3 7 21 30"')
-    assert heard.why is ErrorCode.MALFORMED
-    assert "No sources were announced yet" in heard.text
+    response = await people["zed"].says('/rota draw R-1 "3 7 21 30"')
+    assert response.why is ErrorCode.MALFORMED
+    assert "No sources were announced yet" in response.text
 
 
-@pytest.mark.parametrize("typed", ["3 7 21 30", "3 7 | 1 | 2"])
-async def test_each_source_has_its_numbers(world: World, typed: str) -> None:
+@pytest.mark.parametrize("text", ["3 7 21 30", "3 7 | 1 | 2"])
+async def test_each_source_has_its_numbers(world: World, text: str) -> None:
     people = await announced(world)
-    heard = await people["zed"].says(f'/rota draw R-1 "{typed}"')
-    assert heard.why is ErrorCode.MALFORMED
-    assert "2 sources were announced" in heard.text
+    response = await people["zed"].says(f'/rota draw R-1 "{text}"')
+    assert response.why is ErrorCode.MALFORMED
+    assert "2 sources were announced" in response.text
 
 
 async def test_one_source_that_is_no_number_draws_nothing(world: World) -> None:
     people = await announced(world)
-    heard = await people["zed"].says('/rota draw R-1 "3 7 21 30 | nine"')
-    assert heard.why is ErrorCode.MALFORMED
+    response = await people["zed"].says('/rota draw R-1 "3 7 21 30 | nine"')
+    assert response.why is ErrorCode.MALFORMED
     assert await facts(world, "rota.drawn") == []
 
 

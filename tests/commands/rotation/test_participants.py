@@ -1,4 +1,4 @@
-"""Who can have a turn: absences, who stays out, who leaves and who comes; and several rotations at once."""
+"""Who can take a turn: absences, opting out, leaving and joining, and several rotations at once."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.support.scenarios.rotations import CREATE, FIRST, WEEK, begun, four, 
 
 async def test_what_is_refused(world: World) -> None:
     people = await four(world)
-    for line, why, said in [
+    for line, code, expected in [
         ('/rota create "scribe" "never"', ErrorCode.MALFORMED, "every"),
         ('/rota create "scribe" "every 30 february"', ErrorCode.MALFORMED, "never such a day"),
         ('/rota create "scribe" "every tuesday 14:00" pool:martians', ErrorCode.MALFORMED, "martians"),
@@ -27,9 +27,9 @@ async def test_what_is_refused(world: World) -> None:
         ("/rota show R-9", ErrorCode.NOT_FOUND, "no such rotation"),
         ("/rota show T-99", ErrorCode.NOT_FOUND, "no such turn"),
     ]:
-        heard = await people["zed"].says(line)
-        assert heard.why is why, heard.text
-        assert said in heard.text
+        response = await people["zed"].says(line)
+        assert response.why is code, response.text
+        assert expected in response.text
 
 
 async def test_one_person_does_not_get_two_roles_at_the_same_meeting(world: World) -> None:
@@ -39,9 +39,9 @@ async def test_one_person_does_not_get_two_roles_at_the_same_meeting(world: Worl
     await world.passes(days=60)
     first, second = await holders(world, 1), await holders(world, 2)
     assert len(first) == len(second) >= 12
-    assert all(one != other for one, other in zip(first, second, strict=True))
-    for found in (first, second):
-        counts = [found.count(name) for name in ("ana", "ben", "cleo")]
+    assert all(facilitator != scribe for facilitator, scribe in zip(first, second, strict=True))
+    for names in (first, second):
+        counts = [names.count(name) for name in ("ana", "ben", "cleo")]
         assert max(counts) - min(counts) <= 1
 
 
@@ -55,16 +55,16 @@ async def test_who_has_the_turn_now_does_not_give_up_a_later_one_by_mistake(worl
 async def test_who_is_away_is_passed_over(world: World) -> None:
     people, (first, second, *_) = await begun(world)
     assert (await second.says("/member away since:2026-12-10 until:2027-12-01")).ok
-    now = await holders(world)
-    assert now[0] == first.name
-    assert second.name not in now
-    heard = await first.says("/member away since:2026-12-07 until:2026-12-09")
+    upcoming = await holders(world)
+    assert upcoming[0] == first.name
+    assert second.name not in upcoming
+    response = await first.says("/member away since:2026-12-07 until:2026-12-09")
     new = (await holders(world))[0]
     assert new != first.name
-    assert f"{new} takes your turn." in heard.text
+    assert f"{new} takes your turn." in response.text
     assert "Can you facilitate" in await waits(people[new])
-    heard = await people["zed"].says(f"/away since:2026-12-07 until:2026-12-09 who:@{new}")
-    assert f"{(await holders(world))[0]} takes the turn." in heard.text
+    response = await people["zed"].says(f"/away since:2026-12-07 until:2026-12-09 who:@{new}")
+    assert f"{(await holders(world))[0]} takes the turn." in response.text
 
 
 async def test_who_said_yes_and_is_away_keeps_the_turn(world: World) -> None:
@@ -78,19 +78,19 @@ async def test_the_backup_is_asked_when_somebody_goes_away_during_their_turn(wor
     _, (first, second, third, _) = await begun(world)
     await world.passes_until(FIRST + timedelta(days=1))
     assert "is asked" not in (await first.says("/away today")).text, "that is soon over"
-    asked = f"{first.name} is away. Can you facilitate until Mon 14 Dec?"
-    heard = await first.says("/away friday")
-    assert f"{second.name} is asked to take over." in heard.text
-    assert [asked in text for text in heard.told(second.name)] == [True]
+    question = f"{first.name} is away. Can you facilitate until Mon 14 Dec?"
+    response = await first.says("/away friday")
+    assert f"{second.name} is asked to take over." in response.text
+    assert [question in text for text in response.told(second.name)] == [True]
     await first.presses("Undo")
-    assert asked not in await waits(second)
+    assert question not in await waits(second)
     await first.says("/away friday")
     assert (await second.says("/turn no")).text.startswith("No problem.")
     await second.says("/away friday")
-    assert asked in await waits(third), "the next one"
-    heard = await third.says("/turn yes")
-    assert heard.text.startswith("You facilitate now, until Mon 14 Dec.")
-    assert f"Facilitator until Mon 14 Dec: {third.name}." in heard.post()
+    assert question in await waits(third), "the next one"
+    response = await third.says("/turn yes")
+    assert response.text.startswith("You facilitate now, until Mon 14 Dec.")
+    assert f"Facilitator until Mon 14 Dec: {third.name}." in response.post()
     assert (await third.says('/poll open "May I?"')).ok
     assert (await first.says('/poll open "And I?"')).why is ErrorCode.NOT_ALLOWED
 
@@ -109,8 +109,8 @@ async def test_the_backup_is_asked_on_the_day_when_somebody_goes(world: World) -
 async def test_nobody_is_chosen_who_is_away_or_no_member(world: World) -> None:
     people, (first, _, third, _) = await begun(world)
     await third.says("/member away since:2026-12-07 until:2026-12-09")
-    heard = await people["zed"].says(f'/rota override T-1 @{third.name} "knows it well"')
-    assert heard.text == f"{third.name} is away until Wed 9 Dec."
+    response = await people["zed"].says(f'/rota override T-1 @{third.name} "knows it well"')
+    assert response.text == f"{third.name} is away until Wed 9 Dec."
     assert (await first.says(f"/rota swap T-1 @{third.name}")).why is ErrorCode.CONFLICT
     assert (await first.says("/rota swap T-1 @zed")).why is ErrorCode.CONFLICT, (
         "he speaks for no stakeholder group"
@@ -129,18 +129,18 @@ async def test_who_stays_out_can_take_part_again(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    "way", ["/member leave", '/member remove @{name} "moved"', "/member role @{name} observer"]
+    "command", ["/member leave", '/member remove @{name} "moved"', "/member role @{name} observer"]
 )
-async def test_who_leaves_hands_their_turns_on(world: World, way: str) -> None:
+async def test_who_leaves_hands_their_turns_on(world: World, command: str) -> None:
     people, (first, *_) = await begun(world)
-    actor = first if way == "/member leave" else people["zed"]
-    heard = await actor.says(way.format(name=first.name))
-    assert heard.ok, heard.text
-    await world.passes(hours="remove" in way)  # For an hour a removal can be taken back.
-    now = await holders(world)
-    assert first.name not in now
-    assert "" not in now
-    assert "Can you facilitate" in await waits(people[now[0]])
+    actor = first if command == "/member leave" else people["zed"]
+    response = await actor.says(command.format(name=first.name))
+    assert response.ok, response.text
+    await world.passes(hours="remove" in command)  # A removal can be undone for an hour.
+    upcoming = await holders(world)
+    assert first.name not in upcoming
+    assert "" not in upcoming
+    assert "Can you facilitate" in await waits(people[upcoming[0]])
 
 
 async def test_who_leaves_in_the_middle_of_a_turn_loses_its_rights(world: World) -> None:
@@ -195,25 +195,25 @@ async def test_a_calendar_hears_of_turns_and_of_their_end(world: World) -> None:
 
 async def test_a_role_moves_with_each_turn(world: World) -> None:
     ana, ben, _ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=GOVERNMENT)
-    await ben.gets("@facilitator")  # There is such a role.
+    await ben.gets("@facilitator")  # This creates the role on the platform.
     line = '/rota create facilitator "every monday" badge:'
     assert "There is no role or user group @nobody here." in (await ana.says(line + "@nobody")).text
     assert (await ana.says(line + "@facilitator")).ok
-    bearers = [post.text for post in (await world.passes(days=28)).step.posts if "&" in post.channel]
-    assert {"@facilitator: ana", "@facilitator: ben", "@facilitator: cleo"} <= {*bearers}
-    assert all(one != other for one, other in pairwise(bearers))
+    assignments = [post.text for post in (await world.passes(days=28)).step.posts if "&" in post.channel]
+    assert {"@facilitator: ana", "@facilitator: ben", "@facilitator: cleo"} <= {*assignments}
+    assert all(previous != following for previous, following in pairwise(assignments))
     assert (await ana.says("/rota end R-1")).ok
     assert not any("&" in message.channel.channel for message in world.stage.recorder.messages.values())
 
 
 async def test_named_people_take_turns_and_the_welcome_names_the_guide(world: World) -> None:
-    """Ana has chosen no stakeholder group, and Ben and Eve have the same. Each has as many turns."""
+    """Named members get equal turns, although Ana has no stakeholder group and Ben and Eve share one."""
     ana, ben, cleo, eve, fay = world.people("ana", "ben", "cleo", "eve", "fay")
     await ana.says('/group create "Tea"')
     for actor in (ben, cleo, eve):
         await actor.says("/join government")
-    for pool, why in (("@ben, government", "not both"), ("@ben, @zoe", "is not a member")):
-        assert why in (await ana.says(f'/rota create "guide" "every monday" pool:"{pool}"')).text
+    for pool, expected in (("@ben, government", "not both"), ("@ben, @zoe", "is not a member")):
+        assert expected in (await ana.says(f'/rota create "guide" "every monday" pool:"{pool}"')).text
     assert (await ana.says('/rota create "Guía" "every monday" pool:"@ben @eve, me"')).ok
     order = (await ana.says("/rota show R-1")).text
     assert "Next is the person with the fewest turns." in order

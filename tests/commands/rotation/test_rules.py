@@ -1,4 +1,4 @@
-"""The order of a rota: fair by construction, whoever is away, joins, leaves or declines."""
+"""The rotation order stays fair when members are absent, join, leave or decline."""
 
 from __future__ import annotations
 
@@ -29,18 +29,18 @@ def person(number: int, stakeholder: int, region: str = "", since: datetime = LO
 
 
 def of_sizes(*sizes: int) -> list[PoolMember]:
-    """Stakeholder group 1 with so many people, group 2 with so many …"""
+    """Build a pool with one stakeholder group of each given size, numbered from 1."""
     groups = [group for group, size in enumerate(sizes, 1) for _ in range(size)]
     return [person(number, group) for number, group in enumerate(groups, 1)]
 
 
 def held(people: list[PoolMember], terms: Terms, turns: int) -> list[PastTurn]:
-    """That many turns, a week apart, each given when its moment comes."""
+    """Assign `count` weekly turns, each when it is due."""
     slots: list[PastTurn] = []
-    for place in range(turns):
-        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=START + place * WEEK)])
+    for index in range(turns):
+        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=START + index * WEEK)])
         if assigned.holders:
-            slots.append(PastTurn(START + place * WEEK, assigned.holders))
+            slots.append(PastTurn(START + index * WEEK, assigned.holders))
     return slots
 
 
@@ -56,7 +56,7 @@ sizes = st.lists(st.integers(1, 5), min_size=1, max_size=5)
 seeds = st.text("0123456789abcdef", min_size=8, max_size=8)
 
 
-# Many turns
+# Long-term fairness
 
 
 @settings(max_examples=10)
@@ -71,9 +71,9 @@ def test_shares_differ_by_one_turn_at_most_when_all_are_available(sizes: list[in
         assert max(count.values()) - min(count.values()) <= 1
     for before, after in pairwise(slots):
         assert len(sizes) == 1 or before.holders[0].stakeholder != after.holders[0].stakeholder
-    persons = by_person(slots)
+    turns_by_member = by_person(slots)
     for group in range(1, len(sizes) + 1):
-        served = [persons[each.number] for each in people if each.stakeholder == group]
+        served = [turns_by_member[member.number] for member in people if member.stakeholder == group]
         assert max(served) - min(served) <= 1
 
 
@@ -83,8 +83,10 @@ def test_co_holders_come_from_different_stakeholder_groups(sizes: list[int], see
     people = of_sizes(*sizes)
     slots = held(people, Terms(seed=seed, holders=holders), 100)
     for slot in slots:
-        assert len({each.number for each in slot.holders}) == len(slot.holders) == min(holders, len(people))
-        groups = {each.stakeholder for each in slot.holders}
+        assert (
+            len({holder.number for holder in slot.holders}) == len(slot.holders) == min(holders, len(people))
+        )
+        groups = {holder.stakeholder for holder in slot.holders}
         if len(sizes) >= holders:
             assert len(groups) == holders
     if len(sizes) >= holders:
@@ -95,38 +97,37 @@ def test_co_holders_come_from_different_stakeholder_groups(sizes: list[int], see
 @settings(max_examples=3)
 @given(sizes, seeds, st.data())
 def test_nobody_is_starved_by_absences(sizes: list[int], seed: str, data: st.DataObject) -> None:
-    """Between two turns of a stakeholder group that could serve every time, each other one serves twice at
-    most; and everybody who is there long enough serves."""
+    """Only available members are chosen, stakeholder groups alternate, and every wait is bounded."""
     people = of_sizes(*sizes)
     spans = st.tuples(st.integers(0, LONG - 1), st.integers(1, 60))
     people = [
-        each._replace(
+        member._replace(
             away=tuple((START + since * WEEK, START + (since + length) * WEEK) for since, length in away)
         )
-        for each in people
+        for member in people
         for away in [data.draw(st.lists(spans, max_size=3))]
     ]
-    terms = Terms(seed=seed)
+    policy = Terms(seed=seed)
     slots: list[PastTurn] = []
-    waits: Counter[int] = Counter()
-    for place in range(LONG):
-        at = START + place * WEEK
-        able = {each.number for each in people if not any(a <= at < b for a, b in each.away)}
-        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=at)])
+    turns_waited: Counter[int] = Counter()
+    for index in range(LONG):
+        starts_at = START + index * WEEK
+        able = {member.number for member in people if not any(a <= starts_at < b for a, b in member.away)}
+        (assigned,) = plan(people, policy, slots, [FutureTurn(starts=starts_at)])
         assert bool(assigned.holders) == bool(able)
         if not assigned.holders:
             continue
         (holder,) = assigned.holders
         assert holder.number in able
-        groups = {each.stakeholder for each in people if each.number in able}
+        groups = {member.stakeholder for member in people if member.number in able}
         if slots and len(groups) > 1:
             assert holder.stakeholder != slots[-1].holders[0].stakeholder
-        slots.append(PastTurn(at, assigned.holders))
+        slots.append(PastTurn(starts_at, assigned.holders))
         for number in able:
-            waits[number] += 1
-        waits[holder.number] = 0
-        # Who was away comes sooner for a while, at most as often as they were away themselves.
-        assert max(waits.values()) <= 200 + 4 * len(sizes) * max(sizes)
+            turns_waited[number] += 1
+        turns_waited[holder.number] = 0
+        # A member who returns from an absence has priority, for at most as many turns as they missed.
+        assert max(turns_waited.values()) <= 200 + 4 * len(sizes) * max(sizes)
 
 
 @settings(max_examples=10)
@@ -140,44 +141,45 @@ def test_the_same_values_give_the_same_rota(sizes: list[int], seed: str, data: s
 @settings(max_examples=4)
 @given(st.lists(st.integers(1, 4), min_size=3, max_size=5), seeds, st.data())
 def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataObject) -> None:
-    """Of all turns some are swapped with the next one, and some declined: at the end the shares differ by
-    one turn at most, and nobody of a stakeholder group has two more than another. (Of two groups none could
-    catch up without serving twice running.)"""
-    people, terms = of_sizes(*sizes), Terms(seed=seed)
+    """After enough uneventful turns, shares differ by at most one, between and within stakeholder groups.
+
+    This needs three groups: with two, neither could catch up without serving twice in a row.
+    """
+    people, policy = of_sizes(*sizes), Terms(seed=seed)
     swaps = set(data.draw(st.lists(st.integers(0, TURNS - 1), max_size=60)))
     declines = set(data.draw(st.lists(st.integers(0, TURNS - 1), max_size=60)))
     slots: list[PastTurn] = []
     settled: tuple[Participant, ...] = ()
-    for place in range(TURNS):
-        at = START + place * WEEK
-        first = FutureTurn(starts=at, holders=settled, settled=bool(settled))
-        now, then = plan(people, terms, slots, [first, FutureTurn(starts=at + WEEK)])
-        if not settled and place in declines:
-            barred = frozenset(each.number for each in now.holders)
-            now, then = plan(
-                people, terms, slots, [replace(first, barred=barred), FutureTurn(starts=at + WEEK)]
+    for index in range(TURNS):
+        starts_at = START + index * WEEK
+        first = FutureTurn(starts=starts_at, holders=settled, settled=bool(settled))
+        current, following = plan(people, policy, slots, [first, FutureTurn(starts=starts_at + WEEK)])
+        if not settled and index in declines:
+            barred = frozenset(member.number for member in current.holders)
+            current, following = plan(
+                people, policy, slots, [replace(first, barred=barred), FutureTurn(starts=starts_at + WEEK)]
             )
-        holders, settled = now.holders, ()
-        if place in swaps and place + 1 < TURNS and holders and then.holders:
-            holders, settled = then.holders, holders
+        holders, settled = current.holders, ()
+        if index in swaps and index + 1 < TURNS and holders and following.holders:
+            holders, settled = following.holders, holders
         if holders:
-            slots.append(PastTurn(at, holders))
-    steady = held_on(people, terms, slots, 4 * len(people))
+            slots.append(PastTurn(starts_at, holders))
+    steady = held_on(people, policy, slots, 4 * len(people))
     counts = by_group(steady)
     assert max(counts.values()) - min(counts.values()) <= 1
-    persons = by_person(steady)
+    turns_by_member = by_person(steady)
     for group in counts:
-        served = [persons[each.number] for each in people if each.stakeholder == group]
+        served = [turns_by_member[member.number] for member in people if member.stakeholder == group]
         assert max(served) - min(served) <= 1
 
 
 def held_on(people: list[PoolMember], terms: Terms, slots: list[PastTurn], turns: int) -> list[PastTurn]:
-    """The same rota with so many turns more, in which nothing happens."""
+    """Return the history extended by `count` uneventful weekly turns."""
     slots = list(slots)
     for _ in range(turns):
-        at = slots[-1].starts + WEEK
-        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=at)])
-        slots.append(PastTurn(at, assigned.holders))
+        starts_at = slots[-1].starts + WEEK
+        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=starts_at)])
+        slots.append(PastTurn(starts_at, assigned.holders))
     return slots
 
 
@@ -201,18 +203,18 @@ def test_inside_a_group_regions_take_turns() -> None:
     assert count == {1: 20, 2: 10, 3: 10}
 
 
-# Who comes later, and who was away
+# Newcomers
 
 
 def test_who_comes_later_begins_level() -> None:
     slots = held(of_sizes(2, 2), Terms(seed="x"), 40)
-    at = slots[-1].starts + DAY
-    people = [*of_sizes(2, 2), person(9, 1, since=at), person(10, 3, since=at)]
+    joined_at = slots[-1].starts + DAY
+    people = [*of_sizes(2, 2), person(9, 1, since=joined_at), person(10, 3, since=joined_at)]
     later = held_on(people, Terms(seed="x"), slots, 30)[40:]
     count = by_group(later)
     assert max(count.values()) - min(count.values()) <= 1, "a new group does not make up for what was before"
-    persons = by_person(later)
-    assert max(persons[n] for n in (1, 2, 9)) - min(persons[n] for n in (1, 2, 9)) <= 1
+    turns_by_member = by_person(later)
+    assert max(turns_by_member[n] for n in (1, 2, 9)) - min(turns_by_member[n] for n in (1, 2, 9)) <= 1
 
 
 def test_levels_begin_with_the_least_that_was_there() -> None:
@@ -221,7 +223,7 @@ def test_levels_begin_with_the_least_that_was_there() -> None:
     assert {key: int(load) for key, (load, _) in levels(since, served).items()} == {"a": 2, "b": 1, "c": 1}
 
 
-# Who can
+# Availability
 
 
 def test_who_is_away_is_not_chosen() -> None:
@@ -239,17 +241,17 @@ def test_nobody_can() -> None:
 @settings(max_examples=4)
 @given(st.lists(st.integers(1, 3), min_size=2, max_size=5), seeds, seeds)
 def test_nobody_has_two_roles_at_once_and_both_stay_fair(sizes: list[int], one: str, two: str) -> None:
-    """Two rotations with the same people: the second goes round the first, which is planned some turns ahead."""
+    """The second rotation is planned around the first, which is fixed several turns ahead."""
     people, ahead = of_sizes(*sizes), 6
     first = held(people, Terms(seed=one), 40 + ahead)
     second: list[PastTurn] = []
-    for place in range(40):
+    for index in range(40):
         turns = [
-            FutureTurn(starts=slot.starts, busy=frozenset(each.number for each in slot.holders))
-            for slot in first[place : place + ahead]
+            FutureTurn(starts=slot.starts, busy=frozenset(holder.number for holder in slot.holders))
+            for slot in first[index : index + ahead]
         ]
         second.append(PastTurn(turns[0].starts, plan(people, Terms(seed=two), second, turns)[0].holders))
-        assert first[place].holders[0].number != second[place].holders[0].number
+        assert first[index].holders[0].number != second[index].holders[0].number
         counts = by_group(second)
         assert max(counts.values()) - min(counts[group] for group in range(1, len(sizes) + 1)) <= 1
 
@@ -259,21 +261,22 @@ def test_nobody_has_two_roles_at_once_and_both_stay_fair(sizes: list[int], one: 
 def test_a_year_with_an_absence_a_leaver_and_a_newcomer(
     seed: str, away: int, leaver: int, week: int, weeks: int
 ) -> None:
-    """Three groups of three: whoever is away, leaves or comes, the groups stay within one turn of each other."""
     people, slots, since = of_sizes(3, 3, 3), list[PastTurn](), START + week * WEEK
-    gone = people[3 * leaver].number
+    departed = people[3 * leaver].number
     people = [
-        each._replace(away=((since, since + weeks * WEEK),))
-        if each.number == people[3 * away + 1].number
-        else each
-        for each in people
+        member._replace(away=((since, since + weeks * WEEK),))
+        if member.number == people[3 * away + 1].number
+        else member
+        for member in people
     ]
-    for place in range(52):
-        at = START + place * WEEK
-        if at == since:
-            people = [each for each in people if each.number != gone] + [person(99, 3 - away, since=at)]
-        (assigned,) = plan(people, Terms(seed=seed), slots, [FutureTurn(starts=at)])
-        slots.append(PastTurn(at, assigned.holders))
+    for index in range(52):
+        starts_at = START + index * WEEK
+        if starts_at == since:
+            people = [member for member in people if member.number != departed] + [
+                person(99, 3 - away, since=starts_at)
+            ]
+        (assigned,) = plan(people, Terms(seed=seed), slots, [FutureTurn(starts=starts_at)])
+        slots.append(PastTurn(starts_at, assigned.holders))
         counts = by_group(slots)
         assert max(counts.values()) - min(counts[group] for group in (1, 2, 3)) <= 1
 
@@ -290,7 +293,7 @@ def test_a_year_with_an_absence_a_leaver_and_a_newcomer(
             (2027, 3, 22, 0),
             (2027, 3, 29, 0),
             (2027, 3, 28),
-        ),  # Clocks go forward in the night to its last day.
+        ),  # The clocks go forward on the turn's last day.
         ((2026, 12, 7, 9), (2026, 12, 8, 9), (2026, 12, 7)),
         ((2026, 12, 7, 9), (2026, 12, 7, 15), (2026, 12, 7)),
     ],
@@ -300,28 +303,30 @@ def test_the_last_day_of_a_turn(
 ) -> None:
     paris = ZoneInfo("Europe/Paris")
     begins, over = datetime(*starts, tzinfo=paris), datetime(*ends, tzinfo=paris)  # type: ignore[arg-type, misc]
-    days: dict[str, Any] = {"starts_at": begins, "ends_at": over, "zone": "Europe/Paris"}
+    days: dict[str, Any] = {"starts_at": begins, "ends_at": over, "timezone": "Europe/Paris"}
     assert last_day(Turn.model_construct(**days)).astimezone(paris).date() == date(*last)
 
 
 @pytest.mark.parametrize(
-    ("starts", "asked", "backup"),
+    ("starts", "asked_on", "backup"),
     [
         ((10, 9), (3, 9), (8, 0)),
-        ((7, 9), (1, 9), (4, 0)),  # Not on Saturday, but on the Friday before.
-        ((10, 9), (8, 15), (9, 15)),  # Who was asked late has a day to answer.
-        ((7, 9), (4, 15), (7, 15)),  # Not at the weekend either: then the turn has begun.
+        ((7, 9), (1, 9), (4, 0)),  # Saturday moves to the Friday before.
+        ((10, 9), (8, 15), (9, 15)),  # A holder who was asked late has a day to respond.
+        ((7, 9), (4, 15), (7, 15)),  # The weekend is skipped, so the turn has already begun.
     ],
 )
 def test_when_the_backup_is_asked(
-    starts: tuple[int, int], asked: tuple[int, int], backup: tuple[int, int]
+    starts: tuple[int, int], asked_on: tuple[int, int], backup: tuple[int, int]
 ) -> None:
-    """All in December 2026: day and hour."""
-    begins, at, wanted = (datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked, backup))
-    assert backup_asked(begins, at, "UTC") == wanted
+    """Each pair is a day and an hour in December 2026."""
+    begins, asked_at, expected = (
+        datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked_on, backup)
+    )
+    assert backup_asked(begins, asked_at, "UTC") == expected
 
 
-# The lot
+# Breaking ties
 
 
 def test_the_lot_decides_what_is_equal_and_a_draw_goes_before_it() -> None:
@@ -332,7 +337,7 @@ def test_the_lot_decides_what_is_equal_and_a_draw_goes_before_it() -> None:
     assert [slot.holders[0].number for slot in drawn] == [3, 1, 4, 2, 3, 1, 4, 2]
 
 
-# The plan
+# Planning
 
 
 def test_the_plan_leaves_what_is_settled_and_goes_round_it() -> None:
@@ -348,7 +353,7 @@ def test_the_plan_leaves_what_is_settled_and_goes_round_it() -> None:
 def test_a_settled_turn_that_lost_its_holder_gets_another_one() -> None:
     people = of_sizes(2, 1)
     (assigned,) = plan(people, Terms(), [], [FutureTurn(starts=START, barred=frozenset({1}), settled=True)])
-    assert [held.number in (2, 3) for held in assigned.holders] == [True]
+    assert [holder.number in (2, 3) for holder in assigned.holders] == [True]
 
 
 def test_the_deputy_is_of_another_stakeholder_group_if_there_is_one() -> None:
@@ -363,21 +368,21 @@ def test_the_deputy_is_of_another_stakeholder_group_if_there_is_one() -> None:
 
 def test_a_deputy_who_was_named_stays() -> None:
     people = of_sizes(1, 1, 1)
-    for deputy in (2, 3):
-        turn = FutureTurn(starts=START, holders=(Participant(1, 1),), settled=True, deputy=deputy)
-        assert plan(people, Terms(seed="x"), [], [turn])[0].deputy == deputy
+    for backup in (2, 3):
+        turn = FutureTurn(starts=START, holders=(Participant(1, 1),), settled=True, deputy=backup)
+        assert plan(people, Terms(seed="x"), [], [turn])[0].deputy == backup
 
 
 def test_the_deputy_has_no_other_role_while_somebody_else_is_free() -> None:
     turn = FutureTurn(
         starts=START, holders=(Participant(1, 1),), busy=frozenset({2}), backups=frozenset({3}), settled=True
     )
-    for people, deputy in ((of_sizes(1, 1, 1, 1), 4), (of_sizes(1, 1), 2)):
-        assert plan(people, Terms(), [], [turn])[0].deputy == deputy
+    for people, backup in ((of_sizes(1, 1, 1, 1), 4), (of_sizes(1, 1), 2)):
+        assert plan(people, Terms(), [], [turn])[0].deputy == backup
 
 
 def test_nobody_is_their_own_deputy() -> None:
-    """The backup has taken over, in a group without stakeholder groups."""
+    """The backup has taken over the turn, in a pool with a single stakeholder group."""
     turn = FutureTurn(
         starts=START, holders=(Participant(2, 1),), barred=frozenset({1}), settled=True, deputy=2
     )

@@ -1,4 +1,4 @@
-"""Rotation as the surface book has it."""
+"""Rotation views, compared with the expected views."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def begun(world: World) -> tuple[Actor, list[str]]:
-    """The coordinator, and who has the next turns: Tuesday 8 December has come, and the first has begun."""
+    """Create a rotation that starts on 8 December, and return the coordinator and the first four holders."""
     zed, *_ = await seated(world, zed="", ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL, dan=TECHNICAL)
     await zed.says('/rota create "facilitator" "every tuesday 14:00" starts:"8 december 2026"')
     return zed, (await holders(world))[:4]
@@ -23,7 +23,7 @@ async def begun(world: World) -> tuple[Actor, list[str]]:
 async def test_who_facilitates(world: World) -> None:
     zed, (first, second, third, fourth) = await begun(world)
     await world.passes(days=8)
-    said = {"who2": first, "ends": "Mon 14 Dec"}
+    values = {"who2": first, "ends": "Mon 14 Dec"}
     then = {f"Then: {second}, x and y": f"Then: {second}, {third} and {fourth}"}
     await world.person(third).says("/rota next")
     shown = expected_views.written(world.answer)
@@ -36,7 +36,7 @@ async def test_who_facilitates(world: World) -> None:
     await world.person(third).says("/member role @zed coordinator")
     await zed.says(f'/member join "{CIVIL}"')
     await zed.says("/rota next")
-    as_in_book("rotation", world.answer, **said, who3=second, name="x", who="y", change=then)
+    as_in_book("rotation", world.answer, **values, who3=second, name="x", who="y", change=then)
 
 
 async def test_what_the_next_in_turn_is_asked_and_answered(world: World) -> None:
@@ -44,21 +44,21 @@ async def test_what_the_next_in_turn_is_asked_and_answered(world: World) -> None
     await world.passes(hours=6)
     actor = world.person(first)
     await actor.whispers("/me")
-    asked = expected_views.written(world.answer)
-    assert "**Can you facilitate from Tue 8 Dec?**" in asked
-    assert "[Yes, I can] [No, ask the next]" in asked
+    inbox = expected_views.written(world.answer)
+    assert "**Can you facilitate from Tue 8 Dec?**" in inbox
+    assert "[Yes, I can] [No, ask the next]" in inbox
     await actor.presses("Yes, I can")
     assert expected_views.written(world.answer)[0] == "Thank you. You get a reminder the day before."
     await actor.says("/turn no")
-    (next_,) = {(await holders(world))[0]}
+    (replacement,) = {(await holders(world))[0]}
     assert expected_views.written(world.answer) == [
-        f"No problem. {next_} is asked now.",
+        f"No problem. {replacement} is asked now.",
         "**Not you:** Facilitator from Tue 8 Dec.",
         "[Undo]",
     ]
     await world.passes(days=7, hours=-6)
     await world.passes(hours=-1 + 6, seconds=timedelta(minutes=1).total_seconds())
-    await world.person(next_).whispers("/me")
+    await world.person(replacement).whispers("/me")
     assert "**You facilitate now, until Mon 14 Dec.** You can post polls." in expected_views.written(
         world.answer
     )

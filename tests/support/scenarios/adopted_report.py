@@ -14,23 +14,24 @@ THIRTY = range(1, 31)
 
 @played_once
 async def adopted(world: World, numbers: range | tuple[int, ...] = THIRTY, but: str = "") -> list[Actor]:
-    """Ana coordinates. A text in parts has passed as D-1, `but` for one part."""
-    ana, *others = everybody = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
-    parts = " | ".join(f"{number}. Recommendation {number}" for number in numbers)
-    assert (await ana.says(f'/poll "Adopt the review" parts:"{parts}" closes:"in 4 days"')).ok
+    """Adopt a multipart report as D-1, except for `rejected_item`. Return Ana (coordinator), Ben and Cleo."""
+    ana, *others = actors = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+    items = " | ".join(f"{number}. Recommendation {number}" for number in numbers)
+    assert (await ana.says(f'/poll "Adopt the review" parts:"{items}" closes:"in 4 days"')).ok
     lines = ("/vote P-1 yes", f"/vote P-1.{but} no") if but else ("/vote P-1 yes",)
-    await in_a_row(world, ((each, line) for each in everybody for line in lines))
+    await in_a_row(world, ((actor, line) for actor in actors for line in lines))
     await world.passes(days=4)
     return [ana, *others]
 
 
 async def on_page(actor: Actor, path: str, **given: str) -> str:
-    """What a member reads on the web."""
+    """Return the text that a command shows to a member on the web."""
     request = replace(actor.request(""), source=RequestSource.PAGE, path=path, given=given)
     return text_of(await actor.world.sends(request))
 
 
-# ICANN's review of competition, consumer trust and consumer choice: its quarterly updates from 2022 to 2024.
+# The quarterly updates from 2022 to 2024 on ICANN's review of competition, consumer trust and consumer
+# choice.
 RECOMMENDATIONS = (1, 6, 7, 8, 11, 13, 16, 17, 18, 20, 21, 22, 23, 24, 26, 30, 31)
 UPDATES = (
     *("done = 16, 17, 18 | in progress = 21, 23, 24, 30 | not started = others",) * 2,

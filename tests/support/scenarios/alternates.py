@@ -9,7 +9,10 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def with_eve(world: World, *, agreed: bool = True) -> list[Actor]:
-    """Ana, Ben and Eve, who watches, sit for government, and Dan for civil society. Eve is Ben's alternate."""
+    """Create a group and return Ana, Ben (both government), Dan (civil society) and the observer Eve.
+
+    If `agreed`, Eve is Ben's alternate.
+    """
     ana, ben, dan = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, dan=CIVIL)
     eve = world.person("eve")
     assert (await eve.says("/member join government role:observer")).ok

@@ -1,4 +1,4 @@
-"""Backups and restores, as an operator does them."""
+"""Backup and restore steps, as an operator performs them."""
 
 from __future__ import annotations
 
@@ -11,15 +11,16 @@ from tests.support.harness import Heard, World
 
 
 def backed_up(world: World, name: str = "copy.db") -> Path:
-    """A copy of the database as it is now, made while Convenor runs."""
+    """Back up the running application's SQLite database and return the path of the backup."""
     database = Database(world.url)
     assert database.path is not None
-    to = database.path.with_name(name)
-    copy(database, to, world.now)
-    return to
+    target = database.path.with_name(name)
+    copy(database, target, world.now)
+    return target
 
 
 def put_in_place(copy: Path, url: str) -> None:
+    """Replace the SQLite database at `url`, and its auxiliary files, with a backup."""
     path = Database(url).path
     assert path is not None
     for file in path.parent.glob(f"{path.name}*"):
@@ -28,7 +29,7 @@ def put_in_place(copy: Path, url: str) -> None:
 
 
 async def restored(world: World, copy: Path) -> Heard:
-    """The copy takes the place of the database. Returns what is posted then."""
+    """Stop the application, restore a backup and start again. Return the messages posted afterwards."""
     await world.stage.close()
     put_in_place(copy, world.url)
     await restore(world.url, None, world.stage.clock)

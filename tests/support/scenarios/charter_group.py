@@ -18,21 +18,22 @@ TEA = {
     "dora": (CIVIL, ""),
     "eva": (TECHNICAL, ""),
 }
-"""Ten people; three of the private sector are of one affiliation, however it is written."""
+"""Stakeholder group and affiliation by name. Three members share one affiliation, spelled in different ways."""
 
 
 @played_once
 async def ten(world: World) -> dict[str, Actor]:
+    """Create a group with `TEN_MEMBERS`, coordinated by Ana, and return the actors by name."""
     actors = dict(zip(TEA, world.people(*TEA), strict=True))
     assert (await actors["ana"].says('/group create "Tea"')).ok
     for name, (stakeholder, affiliation) in TEA.items():
-        said = f' affiliation:"{affiliation}"' if affiliation else ""
-        assert (await actors[name].says(f'/member join "{stakeholder}"{said}')).ok
+        option = f' affiliation:"{affiliation}"' if affiliation else ""
+        assert (await actors[name].says(f'/member join "{stakeholder}"{option}')).ok
     return actors
 
 
 async def tea(world: World, charter: str) -> dict[str, Actor]:
-    """The group, with its charter."""
+    """Create the group of ten and adopt a charter."""
     actors = await ten(world)
     adopted = await actors["ana"].says(f"/group charter propose {charter}")
     assert adopted.ok, adopted.text
@@ -40,7 +41,7 @@ async def tea(world: World, charter: str) -> dict[str, Actor]:
 
 
 async def votes(actors: dict[str, Actor], poll: str, **said: str) -> None:
-    """Each choice with the names of those who make it: `agree="ana ben"`."""
+    """Cast votes given as `agree="ana ben"`. Use `object_` for an objection."""
     for choice, names in said.items():
         line = f"/poll vote {poll} " + ('object reason:"a risk"' if choice == "object_" else choice)
         await in_a_row(actors["ana"].world, ((actors[name], line) for name in names.split()))

@@ -1,4 +1,4 @@
-"""A world with members in a chat and by email, whose platforms can fail and whose bot can be switched off."""
+"""A world with chat and email members, in which platforms can fail and the bot can be stopped."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ SECRET = "a-secret-of-more-than-thirty-two-letters"
 
 @dataclass(frozen=True, slots=True)
 class Received:
-    """A new message. Edits make no sound, so they are not recorded."""
+    """A new message. Edits notify nobody, so they are not recorded."""
 
     at: datetime
     to: str
@@ -55,9 +55,11 @@ class MixedWorld:
 
     @property
     def now(self) -> datetime:
+        """The current time on the virtual clock."""
         return self.world.now
 
     def build(self, url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
+        """Build the application with the email gateway, signed links and deterministic keys."""
         links = LinkSigner(SECRET, "https://convenor.example", clock, mails=True, keeps_secrets=True)
         gateways = {**gateways, WEB_PLATFORM: self.mail}
         app = build(
@@ -73,40 +75,45 @@ class MixedWorld:
         return app
 
     def _make_key(self) -> str:
-        """Lots are drawn from keys, so these must be the same each time that a history is played."""
+        """Return a sequential key. Lots are drawn from keys, so keys must be the same on every replay."""
         return f"test{next(self._keys):018}"
 
     def record(self, message: Message) -> None:
+        """Record a message in `received`, unless it is an edit."""
         if message.edited:
             return
         names = {ChannelRef.private(account): name for name, account in self.email_accounts.items()}
-        to = names.get(message.channel) or self.world.stage.shown(message.channel).removeprefix("dm:")
-        view = message.view
+        recipient = names.get(message.channel) or self.world.stage.shown(message.channel).removeprefix("dm:")
+        content = message.view
         self.received.append(
             Received(
                 self.now,
-                to,
-                render_plain_text(view.blocks, view.reader),
-                render_notification(view, PlainMarkup()),
-                view.is_silent,
+                recipient,
+                render_plain_text(content.blocks, content.reader),
+                render_notification(content, PlainMarkup()),
+                content.is_silent,
             )
         )
 
     async def says(self, name: str, line: str, channel: str = MAIN) -> Heard:
-        """Run a command that must succeed. Members by email run it on the group's page."""
-        heard = await self.tries(name, line, channel)
-        assert heard.ok, (name, line, heard.text)
-        return heard
+        """Run a command that must succeed. Email members run it on the group's page."""
+        result = await self.tries(name, line, channel)
+        assert result.ok, (name, line, result.text)
+        return result
 
     async def tries(self, name: str, line: str, channel: str = MAIN) -> Heard:
-        """Run a command that may be refused."""
+        """Run a command that may be rejected."""
         request = self.world.person(name).request(line, channel)
         mentions = {f"@{other}": account for other, account in self.email_accounts.items()}
-        known = {typed: mentions.get(typed, account) for typed, account in request.known.mentions.items()}
-        request = replace(request, known=replace(request.known, mentions=known))
+        resolved = {
+            mention: mentions.get(mention, account) for mention, account in request.known.mentions.items()
+        }
+        request = replace(request, known=replace(request.known, mentions=resolved))
         if account := self.email_accounts.get(name):
             page = ChannelRef(WEB_PLATFORM, "", self._addresses[channel])
-            request = replace(request, actor=account, channel=page, known=PlatformInfo(name, mentions=known))
+            request = replace(
+                request, actor=account, channel=page, known=PlatformInfo(name, mentions=resolved)
+            )
         return Heard(await self.world.stage.asks(name, request))
 
     async def create_group(self, coordinator: str, name: str, channel: str = MAIN, zone: str = "UTC") -> None:
@@ -152,8 +159,8 @@ class MixedWorld:
     async def read_log(self, name: str, short_id: str | None = None) -> list[Notification]:
         """Return a person's entries in the delivery log, by planned time."""
         entries = await self.world.reads(lambda tx: delivery_log.list_log(tx, ALWAYS))
-        theirs = (entry.notification for entry in entries if entry.person == name)
-        return [entry for entry in theirs if short_id in (None, entry.short_id)]
+        notifications = (entry.notification for entry in entries if entry.person == name)
+        return [entry for entry in notifications if short_id in (None, entry.short_id)]
 
 
 @asynccontextmanager

@@ -18,7 +18,7 @@ ELECT = (
 
 @played_once
 async def group(world: World, *names: str) -> list[Actor]:
-    """Ana coordinates. A name may have an organisation behind it: "ben Acme"."""
+    """Create a group coordinated by Ana. A name may be followed by an affiliation, as in "ben Acme"."""
     ana = world.person("ana")
     assert (await ana.says('/group create "Steering" stakeholders:none')).ok
     lines = ["@{},,,,{}".format(*name.partition(" ")[::2]) for name in names]
@@ -28,23 +28,28 @@ async def group(world: World, *names: str) -> list[Actor]:
 
 
 async def stand(*people: Actor) -> None:
-    for person in people:
-        heard = await person.says(f'/member stand "I am {person.name}."')
-        assert heard.ok, heard.text
+    """Have each candidate stand in the open election."""
+    for candidate in people:
+        result = await candidate.says(f'/member stand "I am {candidate.name}."')
+        assert result.ok, result.text
 
 
 async def vote(choice: str, *people: Actor, on: str = "P-2") -> None:
-    await in_a_row(people[0].world, ((person, f'/vote {on} "{choice}"') for person in people))
+    """Cast the same ballot for each voter in the poll `on`."""
+    await in_a_row(people[0].world, ((voter, f'/vote {on} "{choice}"') for voter in people))
 
 
 async def roles(world: World, role: Role) -> dict[str, str]:
-    """Who has it, and the year in which their term ends."""
-    held = (seat for seat in (await seats_of(world)).values() if seat.role is role)
-    return {seat.name: f"{seat.term_until:%Y}" if seat.term_until else "" for seat in held}
+    """Return the year in which each holder's term ends, by name. It is empty for an unlimited term."""
+    holders = (membership for membership in (await seats_of(world)).values() if membership.role is role)
+    return {
+        membership.name: f"{membership.term_until:%Y}" if membership.term_until else ""
+        for membership in holders
+    }
 
 
 async def two_weeks_later(world: World) -> Heard:
-    """Without hundreds of daily messages, which other stories read."""
-    others = sa.delete(TIMER).where(TIMER.c.kind != "poll expire")
-    await world.app.store.write(lambda tx: tx.exec(others).rowcount)
+    """Advance two weeks, running only the jobs that close polls, to avoid hundreds of daily messages."""
+    delete_other_jobs = sa.delete(TIMER).where(TIMER.c.kind != "poll expire")
+    await world.app.store.write(lambda tx: tx.exec(delete_other_jobs).rowcount)
     return await world.passes(days=14, hours=15)

@@ -1,4 +1,4 @@
-"""Six people without a chat, in the midst of their work. All of it is done with links and forms."""
+"""A group of six members without a chat platform, set up entirely through links and web forms."""
 
 from __future__ import annotations
 
@@ -28,33 +28,37 @@ PEOPLE = {
 
 @dataclass(slots=True)
 class Coastal:
+    """The group "Coastal Data WG", with a web client for each member who has accepted their invitation."""
+
     site: Site
     hana: Visitor
-    """She started the group."""
+    """The founder's client."""
     invitations: dict[str, str]
-    """The link of each, by their first name."""
+    """Each member's invitation link, by lower-case first name."""
     members: dict[str, Visitor]
 
     async def begins(self, what: str, button: str, **fields: str) -> Page:
-        """Hana fills in a form of **New**."""
+        """Open the form with a label on the **New** page as Hana, and submit it."""
         form = await self.hana.presses(what, await self.hana.reads(f"{AT}/new"))
         return await sends(self.hana, button, form, **fields)
 
 
 async def sends(who: Visitor, button: str, form: Page, /, **fields: str) -> Page:
-    sent = await who.presses(button, form, **{f"f-{name}": value for name, value in fields.items()})
-    assert sent.status == 200, sent.said
-    return sent
+    """Submit a command's form with the given fields, and assert that it is accepted."""
+    page = await who.presses(button, form, **{f"f-{name}": value for name, value in fields.items()})
+    assert page.status == 200, page.said
+    return page
 
 
 @played_once
 async def started(site: Site) -> Coastal:
-    """The invitations have come, with a first question. The group becomes public in two days."""
+    """Create the group and send invitations with a first poll. The group becomes public in two days."""
     hana = site.visitor()
     people = "\n".join(
-        f"{name}, {name.split()[0].lower()}@example.org, {own}" for name, own in PEOPLE.items()
+        f"{name}, {name.split()[0].lower()}@example.org, {stakeholder}"
+        for name, stakeholder in PEOPLE.items()
     )
-    seen = await sends(
+    preview = await sends(
         hana,
         "Continue",
         await hana.reads("/start"),
@@ -67,18 +71,24 @@ async def started(site: Site) -> Coastal:
         own_mail="hana@example.org",
         zone="Nairobi",
     )
-    await hana.presses("Send me the link", seen)
-    (letter,) = site.letters.take()
-    await hana.presses("Start and invite", await hana.reads(link_in(letter)))
+    await hana.presses("Send me the link", preview)
+    (email,) = site.letters.take()
+    await hana.presses("Start and invite", await hana.reads(link_in(email)))
     await site.world.passes(minutes=1)
-    links = {str(each["To"]).partition("@")[0]: link_in(each) for each in site.letters.take()}
+    links = {
+        str(invitation["To"]).partition("@")[0]: link_in(invitation) for invitation in site.letters.take()
+    }
     await sends(hana, "Make it public", await hana.reads(f"{AT}/ask/group.set?public=yes"))
     return Coastal(site, hana, links, {})
 
 
 async def at_work(coastal: Coastal) -> None:
-    """D-2 is decided after the call for comments P-2, and M-1 has minutes. P-4 asks everybody for comments, P-5 is a
-    report in parts, and P-6 a short question. M-2 is planned, and Luz has an action."""
+    """Have four members accept their invitations, and fill the group with typical work.
+
+    Afterwards D-2 has been adopted following the call for comments P-2, and M-1 has minutes. P-4 is an open
+    call for comments, P-5 a multipart poll and P-6 a simple poll. M-2 is scheduled, and Luz has an action
+    item.
+    """
     site, hana, members = coastal.site, coastal.hana, coastal.members
     for name in ("femi", "luz", "kofi", "ivo"):
         members[name] = site.visitor()
@@ -95,8 +105,8 @@ async def at_work(coastal: Coastal) -> None:
         resolution="changes",
     )
     await site.world.passes_until(site.world.now.replace(day=site.world.now.day + 1, hour=11, minute=5))
-    for each in (hana, members["femi"], members["luz"]):
-        await each.presses("I am here", await each.reads(f"{AT}/M-1"))
+    for client in (hana, members["femi"], members["luz"]):
+        await client.presses("I am here", await client.reads(f"{AT}/M-1"))
     await sends(
         hana,
         "Add note",
@@ -113,8 +123,8 @@ async def at_work(coastal: Coastal) -> None:
         question="Publish the sensor data each month?",
         text="The readings are published on the first day.",
     )
-    for each in (hana, *members.values()):
-        await each.presses("Agree", await each.reads(f"{AT}/P-3"))
+    for client in (hana, *members.values()):
+        await client.presses("Agree", await client.reads(f"{AT}/P-3"))
     await site.world.passes(days=8)
     await coastal.begins(
         "Action", "Add action", text="Write to the small harbours", who="Luz Vega", due="friday", poll="P-3"
@@ -130,5 +140,6 @@ async def at_work(coastal: Coastal) -> None:
 
 @played_once
 async def in_the_midst(site: Site) -> Coastal:
-    await at_work(coastal := await started(site))
-    return coastal
+    """Create the group and fill it with typical work."""
+    await at_work(group := await started(site))
+    return group

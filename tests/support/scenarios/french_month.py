@@ -1,4 +1,4 @@
-"""A month of a French group, from its beginning to its end, as it is typed."""
+"""A script that covers a French-speaking group's whole life, over one month."""
 
 MONTH = """
 ana: /group create "Eau et forêts" language:fr zone:Paris rules:balanced
@@ -173,4 +173,4 @@ ana: /group close "Le rapport est publié"
 ana: press "Clore le groupe"
 """
 PAGES = ("/convenor", *(f"/eau-et-forets{page}" for page in ("", "/polls", "/decisions", "/record", "/P-15")))
-"""What the public reads of it."""
+"""The group's public pages."""

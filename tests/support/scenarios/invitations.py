@@ -14,7 +14,7 @@ LIST = f"Kaja Petersen <{KAJA}>, civil society | {HLA}, government, facilitator"
 
 @played_once
 async def begun(site: Site, question: str = "Shall we publish the draft?") -> Actor:
-    """A new group, with a question if there is one."""
+    """Create a group, with an open poll unless `question` is empty, and return its coordinator Ana."""
     ana = site.world.person("ana")
     assert (await ana.says('/group create "Harmattan"')).ok
     assert (await ana.says("/join government")).ok
@@ -23,13 +23,14 @@ async def begun(site: Site, question: str = "Shall we publish the draft?") -> Ac
 
 
 async def invites(site: Site, ana: Actor, listed: str = LIST) -> tuple[Heard, dict[str, EmailMessage]]:
-    """What Ana reads, and the letters by address."""
+    """Import a member list and send its invitations. Return Ana's reply and the emails by recipient."""
     assert (await ana.says(f"/member import {listed}")).ok
-    sent = await ana.presses("Send invitations")
-    assert sent.ok, sent.text
-    return sent, await letters(site)
+    result = await ana.presses("Send invitations")
+    assert result.ok, result.text
+    return result, await letters(site)
 
 
 async def letters(site: Site, **after: float) -> dict[str, EmailMessage]:
+    """Advance the clock, by one minute unless specified, and return the new emails by recipient."""
     await site.world.passes(**after or {"minutes": 1})
-    return {str(letter["To"]): letter for letter in site.letters.take()}
+    return {str(email["To"]): email for email in site.letters.take()}

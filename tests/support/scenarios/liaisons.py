@@ -10,14 +10,15 @@ ASK = '/action "Propose rules for closed names" who:"Drafting team" due:"30 june
 
 
 async def does(actor: Actor, line: str, channel: str = "#main") -> Heard:
-    heard = await actor.says(line, channel)
-    assert heard.ok, f"{line}\n{heard.text}"
-    return heard
+    """Send a line that must succeed."""
+    result = await actor.says(line, channel)
+    assert result.ok, f"{line}\n{result.text}"
+    return result
 
 
 @played_once
 async def family(world: World) -> list[Actor]:
-    """Ana coordinates the Council, where Ben is a member. Dan coordinates its Drafting team, with Eve."""
+    """Create the Council (Ana coordinates, with Ben) and its Drafting team (Dan coordinates, with Eve)."""
     ana, ben, dan, eve = actors = world.people("ana", "ben", "dan", "eve")
     await does(ana, '/group create "Council"')
     await does(dan, '/group create "Drafting team"', TEAM)

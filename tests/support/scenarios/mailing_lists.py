@@ -8,7 +8,7 @@ from tests.support.site import text_of
 
 
 async def added(people: MailingList, coordinator: Actor, number: int = 1) -> None:
-    """The list is a channel of the group."""
+    """Add the mailing list as a channel of the group, and confirm it with the emailed code."""
     assert (await coordinator.says(f"/group home add {LIST}")).ok
     code = text_of(await people.post(number)).partition("code=")[2].split()[0]
     assert f"Added: {LIST}." in (await coordinator.says(f"/group allow {code}")).text

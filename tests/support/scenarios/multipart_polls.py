@@ -1,4 +1,4 @@
-"""A poll on a report in five parts."""
+"""A multipart poll on a report with five items."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ FIVE = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
 
 @played_once
 async def asked(world: World, line: str = f'/call "{REPORT}" parts:"{FIVE}"') -> list[Actor]:
-    """Ana asks; Ben, Cleo and Dan are members."""
-    people = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
-    heard = await people[0].says(line)
-    assert heard.ok, heard.text
-    return people
+    """Create a group and have Ana open the poll. Return Ana, Ben, Cleo and Dan."""
+    actors = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
+    result = await actors[0].says(line)
+    assert result.ok, result.text
+    return actors

@@ -1,4 +1,4 @@
-"""Groups to begin a story with, and what stands in the database about their seats."""
+"""Minimal groups to start a test with, and queries for their memberships and audit log."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def tea(world: World) -> Actor:
+    """Create the group "Tea WG" and return its coordinator Ana."""
     ana = world.person("ana")
     assert (await ana.says('/group create "Tea WG"')).ok
     return ana
@@ -22,7 +23,7 @@ async def tea(world: World) -> Actor:
 
 @played_once
 async def chartered(world: World, joining: JoinPolicy = JoinPolicy.APPROVED) -> Actor:
-    """A group that is not forming any more, and where joining is so."""
+    """Create a group that is past its forming stage and has a given join policy. Return Ana."""
     ana = await tea(world)
     await formed(world)
     assert (await ana.says(f"/group set joining:{joining.value}")).ok
@@ -30,7 +31,7 @@ async def chartered(world: World, joining: JoinPolicy = JoinPolicy.APPROVED) -> 
 
 
 async def formed(world: World) -> None:
-    """The group here is not forming any more, as if its first poll had closed."""
+    """End the forming stage of the group in `#main`, as if its first poll had closed."""
 
     def activate(tx: UnitOfWork) -> None:
         groups.get_row(tx, group_here(tx)).stage = GroupStatus.ACTIVE
@@ -39,16 +40,21 @@ async def formed(world: World) -> None:
 
 
 def group_here(tx: UnitOfWork) -> int:
-    at = groups.find_by_channel(tx, str(where("ana", MAIN)))
-    assert at is not None
-    return at.id
+    """Return the id of the group in `#main`."""
+    group = groups.find_by_channel(tx, str(where("ana", MAIN)))
+    assert group is not None
+    return group.id
 
 
 async def seats_of(world: World) -> dict[str, Member]:
+    """Return the current memberships of the group in `#main`, by name."""
     return await world.reads(
-        lambda tx: {seat.name: seat for seat in memberships.list_current(tx, group_here(tx))}
+        lambda tx: {
+            membership.name: membership for membership in memberships.list_current(tx, group_here(tx))
+        }
     )
 
 
 def record_of(tx: UnitOfWork) -> list[audit.AuditEntry]:
+    """List the audit entries of the group in `#main`."""
     return list(audit.entries(tx, group_here(tx)))

@@ -19,46 +19,51 @@ NAMES = ("ana", "ben", "chi", "dan", "eve", "fay", "gus")
 
 async def accept(actor: Actor, line: str) -> Heard:
     """Send a line that must succeed."""
-    heard = await actor.says(line)
-    assert heard.ok, f"{line}: {heard.text}"
-    return heard
+    result = await actor.says(line)
+    assert result.ok, f"{line}: {result.text}"
+    return result
 
 
 async def refuse(actor: Actor, line: str) -> str:
     """Send a line that must be refused without changing any membership, and return the reason."""
     before = await list_positions(actor.world)
-    heard = await actor.says(line)
-    assert not heard.ok, f"{line}: {heard.text}"
+    result = await actor.says(line)
+    assert not result.ok, f"{line}: {result.text}"
     assert await list_positions(actor.world) == before
-    return " ".join(heard.text.split())
+    return " ".join(result.text.split())
 
 
 async def read(actor: Actor, line: str) -> str:
-    """Return the answer to a line, without its line breaks."""
+    """Send a line and return the reply's text with its whitespace collapsed."""
     return " ".join((await actor.says(line)).text.split())
 
 
 async def list_positions(world: World) -> dict[str, tuple[object, ...]]:
     """Return the office, term and vote of each member."""
-    seats = await seats_of(world)
-    return {name: (offices.get_office(seat), seat.term_until, seat.votes) for name, seat in seats.items()}
+    memberships = await seats_of(world)
+    return {
+        name: (offices.get_office(membership), membership.term_until, membership.votes)
+        for name, membership in memberships.items()
+    }
 
 
 async def list_holders(world: World, role: Role = Role.COORDINATOR) -> set[str]:
-    """Return the names of those who hold an office, also by a platform role."""
-    return {name for name, seat in (await seats_of(world)).items() if offices.get_office(seat) is role}
+    """Return the names of those who hold an office, including through a platform role."""
+    return {
+        name for name, membership in (await seats_of(world)).items() if offices.get_office(membership) is role
+    }
 
 
 async def list_roll(world: World, poll: str) -> set[str]:
-    """Return the names of those who count in a poll."""
+    """Return the names on a poll's voter roll."""
 
-    def look(tx: UnitOfWork) -> set[str]:
-        found = polls.find_by_number(tx, group_here(tx), int(poll.removeprefix("P-")), None)
-        assert found is not None
-        names = audit.names(tx, found.group_id)
-        return {names[n] for *_, numbers in voter_rolls.participants(tx, found.id) for n in numbers}
+    def query(tx: UnitOfWork) -> set[str]:
+        stored_poll = polls.find_by_number(tx, group_here(tx), int(poll.removeprefix("P-")), None)
+        assert stored_poll is not None
+        names = audit.names(tx, stored_poll.group_id)
+        return {names[n] for *_, numbers in voter_rolls.participants(tx, stored_poll.id) for n in numbers}
 
-    return await world.reads(look)
+    return await world.reads(query)
 
 
 async def cast(poll: str, choice: str, *voters: Actor) -> None:
@@ -68,14 +73,14 @@ async def cast(poll: str, choice: str, *voters: Actor) -> None:
 
 @played_once
 async def established(world: World) -> list[Actor]:
-    """Found a group of seven, with Ana as coordinator, and let its first poll (P-1) close 20 days ago."""
-    ana, *others = people = world.people(*NAMES)
+    """Create a group of seven, coordinated by Ana, and advance 20 days, during which its first poll closes."""
+    ana, *others = actors = world.people(*NAMES)
     await accept(ana, '/group create "Steering" zone:UTC stakeholders:none')
-    await accept(ana, f"/member add {' '.join(f'@{each.name}' for each in others)}")
+    await accept(ana, f"/member add {' '.join(f'@{member.name}' for member in others)}")
     await accept(ana, '/poll "Tea?" closes:"in 1 hour"')
-    await cast("P-1", "yes", *people)
+    await cast("P-1", "yes", *actors)
     await world.passes(days=20)
-    return people
+    return actors
 
 
 async def open_nominations(
@@ -88,16 +93,16 @@ async def open_nominations(
 
 
 async def finish(world: World) -> Heard:
-    """Let the week of an open poll pass."""
+    """Advance eight days, so that a poll that runs for a week closes."""
     return await world.passes_until(world.now + timedelta(days=8))
 
 
 @played_once
 async def with_elected(world: World, role: str) -> list[Actor]:
     """Elect Gus until the end of 2028 in P-3, with Fay as the runner-up. Ana remains an appointed coordinator."""
-    ana, *_, fay, gus = people = await established(world)
+    ana, *_, fay, gus = actors = await established(world)
     await open_nominations(ana, gus, fay, role=role)
     await finish(world)
-    await cast("P-3", "gus > fay", *people)
+    await cast("P-3", "gus > fay", *actors)
     assert (await finish(world)).outcome().startswith("Elected: gus")
-    return people
+    return actors

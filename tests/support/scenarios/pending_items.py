@@ -1,4 +1,4 @@
-"""What waits for a person, as the inbox and the daily message show it."""
+"""A user's pending items, as the inbox and the daily message show them."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from tests.support.harness import Actor, World
 
 
 async def waiting(world: World, actor: Actor, about: str) -> tuple[Block, ...]:
-    """The one thing that has these words in it, with its buttons."""
+    """Return the blocks of the actor's only pending item that contains a text."""
     engine = world.app.engine
 
-    def look(tx: UnitOfWork) -> list[tuple[Block, ...]]:
-        call = engine.make_context(tx, actor.request("/me"), {})
-        return [(Paragraph(need.text), ButtonRow(need.buttons)) for need in engine.registry.waiting(call)]
+    def query(tx: UnitOfWork) -> list[tuple[Block, ...]]:
+        ctx = engine.make_context(tx, actor.request("/me"), {})
+        return [(Paragraph(item.text), ButtonRow(item.buttons)) for item in engine.registry.waiting(ctx)]
 
-    every = await world.reads(look)
-    (found,) = [blocks for blocks in every if about in "\n".join(written(blocks))]
-    return found
+    items = await world.reads(query)
+    (match,) = [blocks for blocks in items if about in "\n".join(written(blocks))]
+    return match

@@ -23,27 +23,29 @@ SAID = (
     "dentist",
     "sick",
 )
-"""What Zoe said of herself and why, each word only once."""
+"""Words that each occur once in Zoe's profile, statements and reasons."""
 EVERYTHING = {name: sa.select(table) for name, table in metadata.tables.items()}
 
 
 async def traces(world: World, *words: str) -> set[tuple[str, str]]:
-    """Where one of the words stands in the database: (table, word). A random key has it only by chance, and never
-    as a word of its own."""
-    wanted = {word: re.compile(rf"(?<![\w-]){re.escape(word)}(?![\w-])", re.IGNORECASE) for word in words}
+    """Return (table, word) for each of the words that occurs in the database.
 
-    def look(tx: UnitOfWork) -> set[tuple[str, str]]:
+    Only whole words match, so that a random key cannot match by chance.
+    """
+    patterns = {word: re.compile(rf"(?<![\w-]){re.escape(word)}(?![\w-])", re.IGNORECASE) for word in words}
+
+    def query(tx: UnitOfWork) -> set[tuple[str, str]]:
         texts = {
             name: "\n".join(" ".join(map(str, row)) for row in list(tx.exec(select)))
             for name, select in EVERYTHING.items()
         }
-        return {(name, word) for name, text in texts.items() for word in words if wanted[word].search(text)}
+        return {(name, word) for name, text in texts.items() for word in words if patterns[word].search(text)}
 
-    return await world.reads(look)
+    return await world.reads(query)
 
 
 async def lived(world: World) -> tuple[Actor, Actor]:
-    """Ana coordinates with Ben; Zoe has done everything that leaves something behind."""
+    """Create a group in which Zoe does everything that stores personal data. Return Ana and Zoe."""
     ana, ben, dan, dora, zoe = world.people("ana", "ben", "dan", "dora", "zoe")
     assert (await ana.says('/group create "Tea"')).ok
     lines = (
@@ -75,7 +77,9 @@ async def lived(world: World) -> tuple[Actor, Actor]:
         (zoe, "/member alternate @dora"),
     )
     for actor, line in lines:
-        heard = await actor.says(line)
-        assert heard.ok, f"{line}: {heard.text}"
-    assert (await zoe.says("/action add due:hiking")).why is ErrorCode.MALFORMED, "which waits in a draft"
+        result = await actor.says(line)
+        assert result.ok, f"{line}: {result.text}"
+    assert (await zoe.says("/action add due:hiking")).why is ErrorCode.MALFORMED, (
+        "the text is kept in a draft"
+    )
     return ana, zoe

@@ -9,6 +9,7 @@ from tests.support.snapshot import played_once
 
 @played_once
 async def public(world: World) -> tuple[Actor, Actor]:
+    """Create a group, wait until it has become public, and return Ana (coordinator) and Ben."""
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     assert (await ana.says("/group set public:yes")).ok
     await world.passes(hours=48)

@@ -1,5 +1,7 @@
-"""A group that the public reads, in mid-cycle: something is open, adopted, objected to, late, and somebody facilitates.
-What people wrote is as hostile and as long as it can be, and some of it is Arabic."""
+"""A public group with open and adopted polls, an objection, an overdue action item and a rotation.
+
+The user-written texts are as hostile and as long as possible, and some are in Arabic.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ LONG = (
     " shared connection can follow all of it and put questions live?"
 )
 NAME = "x" * 60
-"""A word that no page can break where it wants."""
+"""A word too long to fit on a narrow page without being broken."""
 _TOPICS = "Access|Cables|Names|Radio|الوصول|اللغات|Youth|Trust|Costs|Law|Maps"
 
 _STORY = f"""
@@ -65,15 +67,16 @@ PAGES = (
     "/harmattan/T-1",
     "/convenor",
 )
-"""Addresses never change: each of these has to answer in all later versions."""
+"""URLs are permanent: each of these must keep working in all later versions."""
 
 
 @played_once
 async def tell(world: World) -> None:
+    """Create the group and run its script."""
     for line in filter(None, _STORY.splitlines()):
         if line.startswith("+"):
             await world.passes(hours=int(line))
             continue
         name, _, text = line.partition(": ")
-        heard = await world.person(name).says(text)
-        assert heard.ok, f"{line}\n{heard.text}"
+        result = await world.person(name).says(text)
+        assert result.ok, f"{line}\n{result.text}"

@@ -1,7 +1,7 @@
-"""Random three-week histories of two groups, and a record of what was promised in them.
+"""Random three-week histories of two groups, with a record of the notifications that were promised.
 
-`tests/integration/test_random_histories.py` compares that record with the messages that arrived.
-Nothing here knows the planner.
+`tests/integration/test_random_histories.py` compares that record with the messages that arrived. This
+module is independent of the notification planner.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from tests.support.scenarios.chat_and_email import MixedWorld
 
 MINUTE, HOUR, DAY, WEEK = timedelta(minutes=1), timedelta(hours=1), timedelta(days=1), timedelta(weeks=1)
 LENGTH, TAIL = 3 * WEEK, timedelta(days=16)
-"""Things happen for three weeks. The tail lets their deadlines pass."""
+"""Activity lasts three weeks. The tail lets the remaining deadlines pass."""
 STEPS = 70
 STARTS = (
     datetime(2026, 10, 12, tzinfo=UTC),
@@ -52,7 +52,7 @@ Span = tuple[datetime, datetime]
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """What a person has chosen, from a given time on."""
+    """A person's notification settings from a given time onwards."""
 
     since: datetime
     zone: str
@@ -94,7 +94,7 @@ class Task:
 
 @dataclass(slots=True)
 class History:
-    """One history. `play` makes it happen, and the other attributes record what was confirmed."""
+    """One random history. `play` runs it, and the attributes record what the bot confirmed."""
 
     world: MixedWorld
     random: Random
@@ -103,26 +103,28 @@ class History:
     absences: dict[tuple[str, str], list[Span]] = field(default_factory=dict)
     downtimes: list[Span] = field(default_factory=list)
     outages: dict[bool, list[Span]] = field(default_factory=lambda: {False: [], True: []})
-    """Of the mail server under True, and of the chat under False."""
+    """Outages of the mail server (key True) and of the chat platform (key False)."""
     reminders: list[Reminder] = field(default_factory=list)
     tasks: list[Task] = field(default_factory=list)
     digest_times: dict[str, list[datetime]] = field(default_factory=dict)
     script: list[str] = field(default_factory=list)
-    """What happened, for the report of a failure."""
+    """A log of the steps, for failure reports."""
     start: datetime = STARTS[0]
     _titles: count[int] = field(default_factory=lambda: count(100))
     _failing: tuple[Faulty, datetime] | None = None
 
     @property
     def now(self) -> datetime:
+        """The current time on the virtual clock."""
         return self.world.now
 
     @property
     def end(self) -> datetime:
+        """The time at which the history ends, including its tail."""
         return self.start + LENGTH + TAIL
 
     async def play(self) -> None:
-        """Found the groups, and let random things happen."""
+        """Create the groups and run the random steps."""
         self.start = self.now
         await self._found_groups()
         steps: dict[Callable[[], Awaitable[None]], float] = {
@@ -142,7 +144,7 @@ class History:
         }
         # Half of the times are on the hour, because that is when messages are due.
         minutes = (self.random.randrange(LENGTH // MINUTE) for _ in range(STEPS))
-        for minute in sorted(each - each % self.random.choice((1, 60)) for each in minutes):
+        for minute in sorted(offset - offset % self.random.choice((1, 60)) for offset in minutes):
             await self._wait_until(self.start + minute * MINUTE)
             (step,) = self.random.choices(list(steps), list(steps.values()))
             await step()
@@ -156,15 +158,15 @@ class History:
         await self.world.world.passes_until(max(moment, self.now))
 
     async def _says(self, name: str, line: str, channel: str, *, may_fail: bool = False) -> str:
-        heard = await (self.world.tries if may_fail else self.world.says)(name, line, channel)
-        self.script.append(f"{self.now:%a %d %b %H:%M} {name} {channel}: {line} -> {heard.text[:90]!r}")
-        return heard.text if heard.ok else ""
+        result = await (self.world.tries if may_fail else self.world.says)(name, line, channel)
+        self.script.append(f"{self.now:%a %d %b %H:%M} {name} {channel}: {line} -> {result.text[:90]!r}")
+        return result.text if result.ok else ""
 
     async def _found_groups(self) -> None:
         for channel, coordinator in COORDINATORS.items():
-            zone = self.zones[channel] = self.random.choice(ZONES)
-            await self.world.create_group(coordinator, GROUP_NAMES[channel], channel, zone)
-            self.digest_times[channel] = self._list_times(zone, {0}, time(9))
+            timezone = self.zones[channel] = self.random.choice(ZONES)
+            await self.world.create_group(coordinator, GROUP_NAMES[channel], channel, timezone)
+            self.digest_times[channel] = self._list_times(timezone, {0}, time(9))
             for name in MEMBERS[channel][1:]:
                 if name in BY_EMAIL:
                     await self.world.invite(coordinator, name, channel)
@@ -181,7 +183,7 @@ class History:
         every = f"every {self.random.choice(WEEKDAYS)} {self.random.choice((0, 9, 15))}:00"
         await self._says("ana", f'/rota create "facilitator" "{every}"', "#main")
 
-    # Choosing
+    # Random choices and lookups
 
     def _list_channels(self, name: str) -> list[str]:
         return [channel for channel, names in MEMBERS.items() if name in names]
@@ -204,18 +206,18 @@ class History:
             for day in days
             if day.weekday() in weekdays
         )
-        return [moment for moment in times if self.now <= moment <= self.end]
+        return [candidate for candidate in times if self.now <= candidate <= self.end]
 
     def _read_time(self, confirmation: str, name: str) -> datetime:
-        """Return the first time that a confirmation names, on its reader's clock."""
+        """Return the first time that a confirmation names, interpreted in its reader's time zone."""
         match = re.search(r"(\d{1,2} [A-Z][a-z]{2})(?: \d{4})?, (\d\d:\d\d)", confirmation)
         assert match, confirmation
-        zone = ZoneInfo(self.settings[name][-1].zone)
+        timezone = ZoneInfo(self.settings[name][-1].zone)
         candidates = (
-            datetime.strptime(f"{match[1]} {year} {match[2]}", "%d %b %Y %H:%M").replace(tzinfo=zone)
+            datetime.strptime(f"{match[1]} {year} {match[2]}", "%d %b %Y %H:%M").replace(tzinfo=timezone)
             for year in (self.now.year, self.now.year + 1)
         )
-        return next(moment for moment in candidates if moment > self.now).astimezone(UTC)
+        return next(candidate for candidate in candidates if candidate > self.now).astimezone(UTC)
 
     def _count(self, kind: str, channel: str) -> int:
         return sum(task.kind == kind and task.channel == channel for task in self.tasks)
@@ -226,17 +228,25 @@ class History:
         name, channel = self._choose_member()
         title, weekday = f"Note{next(self._titles)}", self.random.randrange(7)
         for_group = name == COORDINATORS[channel] and self.random.random() < 0.3
-        zone = self.zones[channel] if for_group else self.settings[name][-1].zone
-        day = self.now.astimezone(ZoneInfo(zone)) + self.random.randint(1, 9) * DAY
-        at = time(self.random.choice((0, 6, 9, 14, 22)), self.random.choice((0, 30)))
+        timezone = self.zones[channel] if for_group else self.settings[name][-1].zone
+        day = self.now.astimezone(ZoneInfo(timezone)) + self.random.randint(1, 9) * DAY
+        time_of_day = time(self.random.choice((0, 6, 9, 14, 22)), self.random.choice((0, 30)))
         when = self.random.choice(
-            (f"{day:%Y-%m-%d}", f"{day:%Y-%m-%d} {at:%H:%M}", f"every {WEEKDAYS[weekday]} {at:%H:%M}")
+            (
+                f"{day:%Y-%m-%d}",
+                f"{day:%Y-%m-%d} {time_of_day:%H:%M}",
+                f"every {WEEKDAYS[weekday]} {time_of_day:%H:%M}",
+            )
         )
-        to = " to:group" if for_group else ""
-        text = await self._says(name, f'/reminder add "{title}" "{when}"{to}', channel, may_fail=True)
+        option = " to:group" if for_group else ""
+        text = await self._says(name, f'/reminder add "{title}" "{when}"{option}', channel, may_fail=True)
         if text:
             repeats = when.startswith("every")
-            times = self._list_times(zone, {weekday}, at) if repeats else [self._read_time(text, name)]
+            times = (
+                self._list_times(timezone, {weekday}, time_of_day)
+                if repeats
+                else [self._read_time(text, name)]
+            )
             short_id = f"N-{1 + sum(reminder.channel == channel for reminder in self.reminders)}"
             self.reminders.append(
                 Reminder(title, short_id, name, channel, channel if for_group else name, times, repeats)
@@ -266,11 +276,11 @@ class History:
 
     async def _assign_action(self) -> None:
         name, channel = self._choose_member()
-        title, due, by = f"Action{next(self._titles)}", self._choose_time(14), COORDINATORS[channel]
-        await self._says(by, f'/action add "{title}" who:@{name} due:"{due:%Y-%m-%dT%H:%MZ}"', channel)
+        title, due, assigner = f"Action{next(self._titles)}", self._choose_time(14), COORDINATORS[channel]
+        await self._says(assigner, f'/action add "{title}" who:@{name} due:"{due:%Y-%m-%dT%H:%MZ}"', channel)
         short_id = f"A-{self._count('action', channel) + 1}"
         self.tasks.append(
-            Task("action", title, short_id, channel, (name,), self.now, due, is_announced=name != by)
+            Task("action", title, short_id, channel, (name,), self.now, due, is_announced=name != assigner)
         )
 
     async def _schedule_meeting(self) -> None:
@@ -281,7 +291,7 @@ class History:
         self.tasks.append(Task("meeting", title, short_id, channel, MEMBERS[channel], self.now, starts))
 
     async def _respond(self) -> None:
-        """Somebody votes, finishes an action item or sends apologies."""
+        """Have a random member vote, complete an action item or send apologies."""
         pending = [
             (task, name)
             for task in self.tasks
@@ -307,18 +317,20 @@ class History:
         if movable:
             task = self.random.choice(movable)
             if task.kind == "poll":
-                name, to = COORDINATORS[task.channel], task.deadline + self.random.randint(1, 3) * DAY
-                line = f'/poll extend {task.short_id} until:"{to:%Y-%m-%dT%H:%MZ}" reason:"More time"'
+                name, deadline = COORDINATORS[task.channel], task.deadline + self.random.randint(1, 3) * DAY
+                line = f'/poll extend {task.short_id} until:"{deadline:%Y-%m-%dT%H:%MZ}" reason:"More time"'
             else:
-                name, to = task.people[0], self._choose_time(10)
-                line = f'/action due {task.short_id} when:"{to:%Y-%m-%dT%H:%MZ}"'
+                name, deadline = task.people[0], self._choose_time(10)
+                line = f'/action due {task.short_id} when:"{deadline:%Y-%m-%dT%H:%MZ}"'
             if not task.done_at.get(name) and await self._says(name, line, task.channel, may_fail=True):
-                task.deadline, task.moved_at = to, self.now
+                task.deadline, task.moved_at = deadline, self.now
 
     async def _set_zone(self, name: str) -> None:
-        zone = self.random.choice(ZONES)
-        if await self._says(name, f'/settings zone:"{zone}"', self._list_channels(name)[0], may_fail=True):
-            self.settings[name].append(replace(self.settings[name][-1], since=self.now, zone=zone))
+        timezone = self.random.choice(ZONES)
+        if await self._says(
+            name, f'/settings zone:"{timezone}"', self._list_channels(name)[0], may_fail=True
+        ):
+            self.settings[name].append(replace(self.settings[name][-1], since=self.now, zone=timezone))
 
     async def _change_settings(self, name: str = "") -> None:
         name = name or self.random.choice(PEOPLE)
@@ -353,14 +365,14 @@ class History:
 
     async def _schedule_digest(self) -> None:
         channel, weekday = self.random.choice(list(MEMBERS)), self.random.randrange(7)
-        at, is_daily = time(self.random.choice((6, 9, 17))), self.random.random() < 0.3
-        line = f'/digest schedule "every {"day" if is_daily else WEEKDAYS[weekday]} {at:%H:%M}"'
-        if self.now.astimezone(ZoneInfo(self.zones[channel])).time() != at and await self._says(
+        time_of_day, is_daily = time(self.random.choice((6, 9, 17))), self.random.random() < 0.3
+        line = f'/digest schedule "every {"day" if is_daily else WEEKDAYS[weekday]} {time_of_day:%H:%M}"'
+        if self.now.astimezone(ZoneInfo(self.zones[channel])).time() != time_of_day and await self._says(
             COORDINATORS[channel], line, channel, may_fail=True
         ):
-            past = [moment for moment in self.digest_times[channel] if moment <= self.now]
+            past = [candidate for candidate in self.digest_times[channel] if candidate <= self.now]
             weekdays = set(range(7)) if is_daily else {weekday}
-            self.digest_times[channel] = past + self._list_times(self.zones[channel], weekdays, at)
+            self.digest_times[channel] = past + self._list_times(self.zones[channel], weekdays, time_of_day)
 
     async def _restart(self) -> None:
         await self.world.switch_off(timedelta(0))
@@ -374,11 +386,11 @@ class History:
 
     async def _break_platform(self) -> None:
         if self._failing is None:
-            is_mail, until = self.random.random() < 0.4, self.now + self.random.choice((1, 8, 24)) * HOUR
-            gateway = self.world.mail if is_mail else self.world.chat
+            is_email, until = self.random.random() < 0.4, self.now + self.random.choice((1, 8, 24)) * HOUR
+            gateway = self.world.mail if is_email else self.world.chat
             gateway.down, self._failing = away(), (gateway, until)
             # The next attempt comes at most five minutes after the end.
-            self.outages[is_mail].append((self.now, until + 6 * MINUTE))
+            self.outages[is_email].append((self.now, until + 6 * MINUTE))
             self.script.append(
-                f"{self.now:%a %d %b %H:%M} {'mail' if is_mail else 'chat'} down until {until:%a %d %b %H:%M}"
+                f"{self.now:%a %d %b %H:%M} {'mail' if is_email else 'chat'} down until {until:%a %d %b %H:%M}"
             )

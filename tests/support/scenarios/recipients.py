@@ -10,6 +10,7 @@ LIST, BOARD = "list@example.net", "board@example.net"
 
 
 async def add_recipients(site: Site, coordinator: Actor, webhook_url: str) -> None:
+    """Add a webhook, a report recipient and a confirmed mailing list, and discard the resulting emails."""
     for line in (
         f"/webhook add {webhook_url}",
         f'/report schedule quarter receiver:"{BOARD}"',

@@ -16,52 +16,59 @@ from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHN
 from tests.support.snapshot import played_once
 
 CREATE = '/rota create "facilitator" "every tuesday 14:00" starts:"8 december 2026"'
-"""In a group whose zone is UTC, on 1 December at 9:00: T-1 is asked about in five hours."""
+"""If this is sent on 1 December at 09:00 in a UTC group, the holder of T-1 is asked to accept five hours later."""
 FIRST = datetime(2026, 12, 8, 14, 0, tzinfo=UTC)
 DAY, WEEK = timedelta(days=1), timedelta(weeks=1)
 
 
 @played_once
 async def four(world: World) -> dict[str, Actor]:
-    """One for each stakeholder group; Zed coordinates and speaks for none, so that no turn is his. Only facilitators
-    may open polls here: that shows who has their rights."""
+    """Create a group with one member for each stakeholder group, and return the actors by name.
+
+    The coordinator Zed represents no stakeholder group and so gets no turn. Only facilitators may open
+    polls, which lets a test see who has that permission.
+    """
     names = {"zed": "", "ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL, "dan": TECHNICAL}
-    people = dict(zip(names, await seated(world, **names), strict=True))
-    assert (await people["zed"].says("/group charter propose balanced")).ok
-    return people
+    actors = dict(zip(names, await seated(world, **names), strict=True))
+    assert (await actors["zed"].says("/group charter propose balanced")).ok
+    return actors
 
 
 async def holders(world: World, rota: int = 1) -> list[str]:
-    """Who has each turn of a rotation, in the order of the turns; nobody is empty."""
+    """List the holders of a rotation's turns in order, joined by "+". An unassigned turn gives ""."""
 
-    def look(tx: UnitOfWork) -> list[str]:
-        found = rotations.by_number(tx, 1, rota)
-        assert found is not None
-        return ["+".join(each.name for each in turn.holders) for turn in turns.of_rota(tx, found.id)]
+    def query(tx: UnitOfWork) -> list[str]:
+        rotation = rotations.by_number(tx, 1, rota)
+        assert rotation is not None
+        return ["+".join(holder.name for holder in turn.holders) for turn in turns.of_rota(tx, rotation.id)]
 
-    return await world.reads(look)
+    return await world.reads(query)
 
 
 @played_once
 async def begun(world: World) -> tuple[dict[str, Actor], list[Actor]]:
-    """The people by name, and in the order in which they have the first turns; the first was asked."""
-    people = await four(world)
-    heard = await people["zed"].says(CREATE)
-    assert heard.ok, heard.text
+    """Create the group and its rotation, and advance until the first holder has been asked to accept.
+
+    Returns:
+        The actors by name, and the holders of the first four turns in order.
+    """
+    actors = await four(world)
+    result = await actors["zed"].says(CREATE)
+    assert result.ok, result.text
     await world.passes(hours=6)
-    return people, [people[name] for name in (await holders(world))[:4]]
+    return actors, [actors[name] for name in (await holders(world))[:4]]
 
 
 async def waits(actor: Actor) -> str:
-    """What waits for somebody."""
+    """Return the text of an actor's inbox, up to its first divider."""
     await actor.whispers("/me")
-    answer = actor.world.answer
-    assert isinstance(answer, Reply)
+    response = actor.world.answer
+    assert isinstance(response, Reply)
     return render_plain_text(
-        takewhile(lambda block: not isinstance(block, Divider), answer.blocks), answer.reader
+        takewhile(lambda block: not isinstance(block, Divider), response.blocks), response.reader
     )
 
 
 def people(turns: str) -> list[str]:
-    """In their order. The dates beside them change as soon as a turn begins."""
+    """List the occurrences of Ana and Ben in order, ignoring dates, which change when a turn begins."""
     return re.findall("Ana|Ben", turns)

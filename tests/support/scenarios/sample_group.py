@@ -9,7 +9,7 @@ from tests.support.harness import Actor, World
 
 
 async def open_house(world: World) -> tuple[Actor, Actor]:
-    """Ana has founded a tea house; Ben is a member of it."""
+    """Create a group with the sample feature, and return its founder Ana and the member Ben."""
     ana, ben = world.people("ana", "ben")
     assert (await ana.says("/tea house Ceylon")).ok
     assert (await ben.says("/tea sit member")).ok
@@ -17,17 +17,17 @@ async def open_house(world: World) -> tuple[Actor, Actor]:
 
 
 async def house(world: World, channel: str = "main") -> int:
-    """The id of the group at home in a channel."""
+    """Return the id of the group in a channel."""
 
-    def look(tx: UnitOfWork) -> int:
-        found = tx.context(None, sample_feature.channel(channel), None).group
-        assert found is not None
-        return found.id
+    def query(tx: UnitOfWork) -> int:
+        group = tx.context(None, sample_feature.channel(channel), None).group
+        assert group is not None
+        return group.id
 
-    return await world.reads(look)
+    return await world.reads(query)
 
 
 async def kinds(world: World, channel: str = "main") -> list[str]:
-    """What stands on the record of the group at home in a channel."""
+    """List the kinds of the audit entries of the group in a channel."""
     group = await house(world, channel)
     return [entry.kind for entry in await world.reads(lambda tx: list(audit.entries(tx, group)))]

@@ -6,6 +6,7 @@ from tests.support.harness import Actor
 
 
 async def says(actor: Actor, *lines: str, channel: str = "#main") -> None:
+    """Send lines that must all succeed."""
     for line in lines:
-        heard = await actor.says(line, channel)
-        assert heard.ok, (line, heard.text)
+        result = await actor.says(line, channel)
+        assert result.ok, (line, result.text)

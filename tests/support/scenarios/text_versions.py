@@ -8,5 +8,5 @@ KEEP, PUBLISH = "Keep the data of members secret", "Publish the data of members"
 
 
 async def votes(asker: Actor, poll: str = "P-1") -> int:
-    """How many count now."""
+    """Return the number of votes that a poll's details currently show."""
     return int((await asker.says(f"/poll {poll}")).text.partition("Votes so far: ")[2].partition(" ")[0])

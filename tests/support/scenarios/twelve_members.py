@@ -15,17 +15,17 @@ TWELVE = {
 
 @played_once
 async def twelve(world: World, rules: str = "majority") -> list[Actor]:
-    """A group of twelve in four stakeholder groups. Ana coordinates it."""
-    people = world.people(*TWELVE)
-    ana = people[0]
+    """Create a group of twelve members in four stakeholder groups, coordinated by Ana."""
+    actors = world.people(*TWELVE)
+    ana = actors[0]
     groups = "government | private sector | civil society | youth"
-    heard = await ana.says(f'/group create "WSIS Follow-up" stakeholders:"{groups}"')
-    assert heard.ok, heard.text
+    result = await ana.says(f'/group create "WSIS Follow-up" stakeholders:"{groups}"')
+    assert result.ok, result.text
     if rules != "majority":
         assert (await ana.says(f"/group charter propose {rules}")).ok
-    for person, stakeholder in zip(people, TWELVE.values(), strict=True):
-        assert (await person.says(f'/member join "{stakeholder}"')).ok
-    return people
+    for actor, stakeholder in zip(actors, TWELVE.values(), strict=True):
+        assert (await actor.says(f'/member join "{stakeholder}"')).ok
+    return actors
 
 
 DRAFT = "Send the draft report?"
@@ -33,7 +33,7 @@ PLACES = "Nairobi, Geneva, Lima"
 
 
 async def vote(people: list[Actor], *labels: str, on: str = "P-1") -> None:
-    """Each of the first ones presses the next label."""
-    for person, label in zip(people, labels, strict=False):
-        heard = await person.presses(label, on=on)
-        assert heard.ok, heard.text
+    """Have each actor click the corresponding label on the poll `on`. Remaining actors do nothing."""
+    for actor, label in zip(people, labels, strict=False):
+        result = await actor.presses(label, on=on)
+        assert result.ok, result.text

@@ -8,7 +8,7 @@ ANA, KAJA = "ana@pano.example", "kaja@pano.example"
 
 
 async def starts(site: Site, visitor: Visitor, **form: str) -> str:
-    """What somebody whom we know reads at last."""
+    """Submit the start form as a signed-in user, confirm it if possible, and return the last page's text."""
     page = await visitor.presses("Continue", await visitor.reads("/start"), **form)
     for label in ("Start and invite", "Start group"):
         if f">{label}</button>" in page.text:

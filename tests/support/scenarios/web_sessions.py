@@ -22,21 +22,22 @@ async def execute(browser: Visitor, path: str, page: Page | None = None, /, **va
 
 async def sign_in(site: Site, link: str) -> Visitor:
     """Start a session without changing anything."""
-    browser = site.visitor()
-    assert (await execute(browser, "me", await browser.reads(link))).status == 200
-    return browser
+    client = site.visitor()
+    assert (await execute(client, "me", await client.reads(link))).status == 200
+    return client
 
 
 async def change_address(site: Site, browser: Visitor, address: str) -> Mapping[str, str]:
-    """Return the links that are emailed afterwards, by recipient."""
+    """Change the email address and return the links that are emailed afterwards, by recipient."""
     await letters(site)
     await browser.presses("Use this address", await browser.reads("/inbox"), mail=address)
     (confirmation,) = site.letters.take()
     changed = await browser.presses("Use this address", await browser.reads(link_in(confirmation)))
     assert f"Your email address is now {address}." in changed.said
-    return {to: link_in(mail) for to, mail in (await letters(site)).items()}
+    return {recipient: link_in(email) for recipient, email in (await letters(site)).items()}
 
 
 async def revert(site: Site, link: str) -> Page:
-    browser = site.visitor()
-    return await browser.presses("Reverse the change", await browser.reads(link))
+    """Open a reversal link in a new client and confirm it."""
+    client = site.visitor()
+    return await client.presses("Reverse the change", await client.reads(link))

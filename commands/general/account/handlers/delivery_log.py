@@ -1,4 +1,7 @@
-"""A person's own entries in the delivery log, as their settings show them."""
+"""The part of `/settings` that shows when a person's latest notifications were sent, held or dropped, and why.
+
+`planner.py` writes these entries, and `bot.rendering.delivery_log` has the wording of each reason.
+"""
 
 from __future__ import annotations
 
@@ -21,14 +24,14 @@ _ABOUT_NEEDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, Notifica
 
 
 def render_latest(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
-    """Render the caller's latest entries, or nothing if there are none."""
+    """Render the caller's latest delivery log entries with their state and reason, or nothing if there are none."""
     tx, person_id = ctx.tx, ctx.person.id
     entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES) if person_id is not None else []
-    if not entries or person_id is None or (box := notifications.find_settings(tx, person_id)) is None:
+    if not entries or person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
         return ()
-    pending = list_needs(ctx.registry, tx, ctx.now, box)
-    memberships = groups.list_for_person(tx, person_id)
-    group_names = {group.id: group.name for group in memberships if len(memberships) > 1}
+    pending = list_needs(ctx.registry, tx, ctx.now, settings)
+    own_groups = groups.list_for_person(tx, person_id)
+    group_names = {group.id: group.name for group in own_groups if len(own_groups) > 1}
     texts = []
     for entry in entries:
         if entry.state is DeliveryState.HELD and entry.kind in _ABOUT_NEEDS and entry.thing not in pending:

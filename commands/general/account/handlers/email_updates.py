@@ -1,4 +1,4 @@
-"""Results, minutes and the week in the daily message of people without a chat."""
+"""Results, minutes and weekly digests in the daily message of members who take part by email."""
 
 from __future__ import annotations
 
@@ -28,26 +28,31 @@ from storage.session import UnitOfWork
 def of_person(
     registry: Registry[UnitOfWork], tx: UnitOfWork, box: NotificationSettings, at: datetime
 ) -> list[EmailUpdate]:
-    """What happened lately in their groups since they joined, the oldest first, and the week last."""
+    """List recent updates from a person's groups since they joined, oldest first and with digests last.
+
+    The list is empty for people who have a chat account.
+    """
     if not box.by_mail or not people.is_by_mail(tx, box.person_id):
         return []
-    found: list[EmailUpdate] = []
-    for mine in groups.list_for_person(tx, box.person_id):
-        seat = memberships.find_latest(tx, mine.id, box.person_id)
-        if seat is None or not mine.is_present or mine.stage is GroupStatus.CLOSED:
+    updates: list[EmailUpdate] = []
+    for group in groups.list_for_person(tx, box.person_id):
+        membership = memberships.find_latest(tx, group.id, box.person_id)
+        if membership is None or not group.is_present or group.stage is GroupStatus.CLOSED:
             continue
         context = SummaryContext(
             registry=registry,
             tx=tx,
             now=at,
-            group=people.get_group(tx, mine.id),
+            group=people.get_group(tx, group.id),
             person=box.person_id,
-            since=max(at - NEW_WINDOW, seat.since),
+            since=max(at - NEW_WINDOW, membership.since),
             until=at,
-            coordinates=seat.coordinates,
+            coordinates=membership.coordinates,
         )
-        found += (each for source in registry.get_hooks(hooks.email_updates) for each in source(context))
-    return sorted(found, key=lambda each: (each.is_summary, each.at))
+        updates += (
+            update for source in registry.get_hooks(hooks.email_updates) for update in source(context)
+        )
+    return sorted(updates, key=lambda update: (update.is_summary, update.at))
 
 
 def added_to(
@@ -57,55 +62,70 @@ def added_to(
     things: Sequence[InboxItem | Paragraph],
     happened: Sequence[EmailUpdate],
 ) -> MessageContent:
-    """The daily message as an e-mail: what waits, then what happened. `things` are what waits in `view`."""
-    covered = {key for each in happened for key in each.covers}
-    told = [each for each in happened if each.key not in covered]
-    mine = [each.id for each in groups.list_for_person(tx, box.person_id)]
-    named = {each.group for each in told}
-    named |= {
-        int(value) for each in list_buttons(view.blocks) for name, value in each.values if name == GROUP
+    """Return the daily message as an email: the pending items first, followed by the updates.
+
+    `items` are the pending items that `content` shows. An update that another one covers is omitted.
+    """
+    covered = {key for update in happened for key in update.covers}
+    included = [update for update in happened if update.key not in covered]
+    own_group_ids = [group.id for group in groups.list_for_person(tx, box.person_id)]
+    group_ids = {update.group for update in included}
+    group_ids |= {
+        int(value) for button in list_buttons(view.blocks) for name, value in button.values if name == GROUP
     }
-    if any(isinstance(each, InboxItem) and each.group is None for each in things):
-        named.update(mine)  # It does not say of which one it tells.
-    view = replace(view, groups=tuple(sorted(named)))
-    if not told:
+    if any(isinstance(item, InboxItem) and item.group is None for item in things):
+        group_ids.update(own_group_ids)  # The item does not say which group it is from.
+    view = replace(view, groups=tuple(sorted(group_ids)))
+    if not included:
         return view
-    shown = [*_blocks(tx, told, names_group=len(mine) > 1, links=len(told) > 1 or bool(view.blocks))]
+    update_blocks = [
+        *_blocks(
+            tx, included, names_group=len(own_group_ids) > 1, links=len(included) > 1 or bool(view.blocks)
+        )
+    ]
     if view.blocks:
-        first_line = next((each.text for each in view.blocks if isinstance(each, Heading | Paragraph)), None)
-        push, results = view.push or first_line, [each for each in told if not each.is_summary]
-        if push and results:
-            push = Text("{first} {more}", first=push, more=_subject(results))
+        first_line = next(
+            (block.text for block in view.blocks if isinstance(block, Heading | Paragraph)), None
+        )
+        subject, results = view.push or first_line, [update for update in included if not update.is_summary]
+        if subject and results:
+            subject = Text("{first} {more}", first=subject, more=_subject(results))
         return replace(
             view,
-            blocks=(*view.blocks, Divider(), *shown),
-            push=push,
-            asks_several=view.asks_several or any(each.asks for each in told),
+            blocks=(*view.blocks, Divider(), *update_blocks),
+            push=subject,
+            asks_several=view.asks_several or any(update.asks for update in included),
         )
-    first, page = told[0], ""
-    if len(named) == 1:
+    first, page = included[0], ""
+    if len(group_ids) == 1:
         group = people.get_group(tx, first.group)
-        if all(each.is_public for each in told):
-            page = f"/{group.address}/{first.short}" if len(told) == 1 else f"/{group.address}"
-        home = make_button(Text("Open {group}", group=group.name), "group show", group.id)
-        shown.append(
-            ButtonRow((replace(first.button if len(told) == 1 else home, style=ButtonStyle.PRIMARY),))
+        if all(update.is_public for update in included):
+            page = f"/{group.address}/{first.short}" if len(included) == 1 else f"/{group.address}"
+        group_button = make_button(Text("Open {group}", group=group.name), "group show", group.id)
+        update_blocks.append(
+            ButtonRow(
+                (replace(first.button if len(included) == 1 else group_button, style=ButtonStyle.PRIMARY),)
+            )
         )
-    return replace(view, blocks=tuple(shown), push=_subject(told), public_page=page)
+    return replace(view, blocks=tuple(update_blocks), push=_subject(included), public_page=page)
 
 
 def _blocks(
     tx: UnitOfWork, told: Sequence[EmailUpdate], *, names_group: bool, links: bool
 ) -> Iterator[Block]:
-    """Without `links` the one button of the e-mail leads where the title would."""
-    for each in told:
-        title = Text("{title}", title=link_title(each.title, each.group, each.short)) if links else each.title
-        yield Heading(with_group_name(people.get_group(tx, each.group).name if names_group else "", title))
-        yield from each.blocks
+    """Render each update under its title. Titles need no link if the email's only button leads to the same page."""
+    for update in told:
+        title = (
+            Text("{title}", title=link_title(update.title, update.group, update.short))
+            if links
+            else update.title
+        )
+        yield Heading(with_group_name(people.get_group(tx, update.group).name if names_group else "", title))
+        yield from update.blocks
 
 
 def _subject(told: Sequence[EmailUpdate]) -> LazyText:
-    first, *others = [each for each in told if not each.is_summary] or told
+    first, *others = [update for update in told if not update.is_summary] or told
     return (
         Text("{first} {more}", first=first.subject, more=and_more(len(others))) if others else first.subject
     )

@@ -1,4 +1,4 @@
-"""Module."""
+"""The help command: the overview, commands, built-in terms and groups' glossaries."""
 
 from __future__ import annotations
 
@@ -25,77 +25,88 @@ from storage.groups.glossary import Word
 from storage.session import UnitOfWork
 
 _ALSO = {"rotation": "rota", "turn": "rota", "turns": "rota", "polls": "poll", "actions": "action"}
-"""What people call some topics."""
+"""Other names that people use for help topics."""
 _FOR_ALL = ("inbox", "vote", "object", "action", "remind", "away", "join")
 _FOR_SOME = ("poll", "call", "meet", "manage")
 _MORE = ("member show", "reminder list", "privacy", "record show", "digest now", "settings")
-"""The order of the book, which is that of use."""
+"""The order of the "More commands" menu, most used first."""
 
 
 def show_help(ctx: CommandContext[UnitOfWork], command: Help) -> Reply:
-    """What a group says of a word stands below our own help, and never in its place."""
-    known = [*_own_words(ctx)] if command.topic else []
-    sought = glossary.as_sought(command.topic)
-    own = [(group, word) for group, word in known if word.folded == sought]
+    """Show the help on a topic. A group's own definition appears below the built-in help and never replaces it.
+
+    Raises:
+        CommandError: Neither the help nor a glossary has the topic.
+    """
+    entries = [*_own_words(ctx)] if command.topic else []
+    normalized = glossary.as_sought(command.topic)
+    definitions = [(group, entry) for group, entry in entries if entry.folded == normalized]
     try:
-        reply = _our_help(ctx, command, [word.word for _, word in known])
+        reply = _our_help(ctx, command, [entry.word for _, entry in entries])
     except CommandError:
-        if not own:
+        if not definitions:
             raise
-        return Reply((Heading(verbatim(own[0][1].word)), *help_text.own_meanings(own)))
-    return replace(reply, blocks=(*reply.blocks, *help_text.own_meanings(own)))
+        return Reply((Heading(verbatim(definitions[0][1].word)), *help_text.own_meanings(definitions)))
+    return replace(reply, blocks=(*reply.blocks, *help_text.own_meanings(definitions)))
 
 
 def _own_words(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[str, Word]]:
-    """The glossary of this group, or of all groups of the person. Each word with the name of its group."""
+    """Yield (group name, entry) for the glossary of this group, or of all the caller's groups."""
     if ctx.group_or_none is not None:
         if can_use(ctx, get_signature(ctx.registry.commands["glossary"].command)):
-            for word in glossary.of_group(ctx.tx, ctx.group.id, ctx.begins):
-                yield ctx.group.name, word
+            for entry in glossary.of_group(ctx.tx, ctx.group.id, ctx.begins):
+                yield ctx.group.name, entry
         return
-    for mine in groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
-        for word in glossary.of_group(ctx.tx, mine.id, ctx.begins) if mine.is_present else ():
-            yield mine.name, word
+    for group in groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+        for entry in glossary.of_group(ctx.tx, group.id, ctx.begins) if group.is_present else ():
+            yield group.name, entry
 
 
 def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[str]) -> Reply:
-    """Raises CommandError where there is none."""
-    typed = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
-    if not typed:
+    """Render the built-in help on a topic, or raise a `CommandError` that suggests similar topics."""
+    query = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
+    if not query:
         more = sorted(in_menu(ctx, Menu.MORE), key=lambda button: _place(_MORE, button.path))
         return help_text.overview(_short_names(ctx), more)
-    if typed == "messages":
+    if query == "messages":
         return inbox.how_to_allow(ctx.tx.capabilities.get(ctx.account).private_message_help)
-    if (explained := term(typed)) is not None:
-        return help_text.meaning(explained)
-    typable = [
-        handles.command for handles in ctx.registry.commands.values() if handles.command.permission.of_people
+    if (help_term := term(query)) is not None:
+        return help_text.meaning(help_term)
+    user_commands = [
+        handler.command for handler in ctx.registry.commands.values() if handler.command.permission.of_people
     ]
-    topic = _ALSO.get(typed, typed)
-    if of_topic := [each for each in typable if each.path.partition(" ")[0] == topic]:
-        return help_text.topic(topic, of_topic)
-    for each in typable:
-        if typed in map_names(get_signature(each)):
-            return help_text.command(each)
-    for ours in (each for each in to_english_keywords(typed) if each != typed):
+    topic = _ALSO.get(query, query)
+    if topic_commands := [
+        candidate for candidate in user_commands if candidate.path.partition(" ")[0] == topic
+    ]:
+        return help_text.topic(topic, topic_commands)
+    for candidate in user_commands:
+        if query in map_names(get_signature(candidate)):
+            return help_text.command(candidate)
+    for keyword in (candidate for candidate in to_english_keywords(query) if candidate != query):
         with suppress(CommandError):
-            return show_help(ctx, replace(command, topic=ours))
-    words = typed.strip("?!. ").split(" ")
-    is_question = len(words) > 2 and glossary.as_sought(typed) not in map(glossary.as_sought, own_words)
-    for word in reversed(words if is_question else []):  # "how do I vote?"
+            return show_help(ctx, replace(command, topic=keyword))
+    words = query.strip("?!. ").split(" ")
+    is_question = len(words) > 2 and glossary.as_sought(query) not in map(glossary.as_sought, own_words)
+    # For a question such as "how do I vote?", try each word.
+    for word in reversed(words if is_question else []):
         with suppress(CommandError):
             return show_help(ctx, replace(command, topic=word))
-    paths = [each.path for each in typable]
+    paths = [candidate.path for candidate in user_commands]
     names = [
         *(path.partition(" ")[0] for path in paths),
         *paths,
-        *(each.named(ctx.locale.language) for each in GLOSSARY),
+        *(candidate.named(ctx.locale.language) for candidate in GLOSSARY),
         *(word.casefold() for word in own_words),
     ]
-    if close := get_close_matches(typed, dict.fromkeys(names), 3):
-        near = join_and(*(Code(f"/help {each}") for each in close))
+    if similar := get_close_matches(query, dict.fromkeys(names), 3):
+        suggestions = join_and(*(Code(f"/help {candidate}") for candidate in similar))
         raise not_found(
-            Text("There is no help about “{topic}”. The nearest: {near}.", topic=command.topic, near=near)
+            Text(
+                "There is no help about “{topic}”. The nearest: {near}.",
+                topic=command.topic,
+                near=suggestions,
+            )
         )
     raise not_found(
         Text(
@@ -111,13 +122,13 @@ def _place(order: tuple[str, ...], name: str) -> int:
 
 
 def _short_names(ctx: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
-    """What everybody can do, also who has not joined yet; then what this person may do besides."""
+    """List the slash commands for everybody, including non-members, then the others that the caller may use."""
     commands = {
-        handles.command.get_slash_name(): handles.command for handles in ctx.registry.commands.values()
+        handler.command.get_slash_name(): handler.command for handler in ctx.registry.commands.values()
     }
-    own: list[str] = []
+    permitted: list[str] = []
     if ctx.membership_or_none is not None:
-        own = [name for name in _FOR_SOME if can_use(ctx, get_signature(commands[name]))]
-        if not ctx.is_coordinator:  # Others may only start a group with it.
-            own = [name for name in own if name != "manage"]
-    return [(name, commands[name].description) for name in (*_FOR_ALL, *own)]
+        permitted = [name for name in _FOR_SOME if can_use(ctx, get_signature(commands[name]))]
+        if not ctx.is_coordinator:  # Other members can use /manage only to create a group.
+            permitted = [name for name in permitted if name != "manage"]
+    return [(name, commands[name].description) for name in (*_FOR_ALL, *permitted)]

@@ -1,4 +1,4 @@
-"""The inbox, the help, and Undo."""
+"""The inbox command."""
 
 from __future__ import annotations
 
@@ -16,26 +16,33 @@ from storage.session import UnitOfWork
 
 
 def me(ctx: CommandContext[UnitOfWork], command: Me) -> Reply:
-    mine = [] if ctx.person.id is None else activity.of_person(ctx.tx, ctx.person.id, ctx.now)
+    """Show the caller's pending items and groups, with buttons for common actions."""
+    own_groups = [] if ctx.person.id is None else activity.of_person(ctx.tx, ctx.person.id, ctx.now)
     group = ctx.group_or_none
-    mark = group.mark if group else ()
-    if group is not None:  # The one of this channel first.
-        mine.sort(key=lambda each: each.id != group.id)
-    here = None
+    group_payload = group.mark if group else ()
+    if group is not None:  # List the group of this channel first.
+        own_groups.sort(key=lambda own_group: own_group.id != group.id)
+    join_button = None
     if group is not None and ctx.membership_or_none is None and group.stage is not GroupStatus.CLOSED:
-        here = None if ctx.person.waits or ctx.person.gone else Button(Text("Join"), "member join", mark)
-    elif not mine and (ctx.request.known.picks_from or not ctx.request.channel.is_private):
-        here = Button(Text("Start a group"), "group create", style=ButtonStyle.PRIMARY)
-    start = []
-    if any(each.is_present for each in mine):
+        join_button = (
+            None
+            if ctx.person.waits or ctx.person.gone
+            else Button(Text("Join"), "member join", group_payload)
+        )
+    elif not own_groups and (ctx.request.known.picks_from or not ctx.request.channel.is_private):
+        join_button = Button(Text("Start a group"), "group create", style=ButtonStyle.PRIMARY)
+    footer_buttons = []
+    if any(own_group.is_present for own_group in own_groups):
         if group is None or can_use(ctx, get_signature(ctx.registry.commands["poll open"].command)):
-            start.append(Button(Text("New poll"), "poll open", mark))
-        start.append(Button(Text("Add action"), "action add", mark))
-        start.append(Button(Text("Remind me"), "reminder add", mark))
-    start.append(Button(Text("Settings"), "settings"))
+            footer_buttons.append(Button(Text("New poll"), "poll open", group_payload))
+        footer_buttons.append(Button(Text("Add action"), "action add", group_payload))
+        footer_buttons.append(Button(Text("Remind me"), "reminder add", group_payload))
+    footer_buttons.append(Button(Text("Settings"), "settings"))
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
-        start.append(Button(Text("My data"), "privacy"))
-    if any(each.coordinates for each in mine):
-        start.append(Button(Text("Manage group"), "manage", mark))
-    page_at = ctx.now if ctx.tx.capabilities.get(ctx.account).has_pages else None
-    return inbox.inbox(ctx.registry.waiting(ctx), command.page, mine, here, start, page_at)
+        footer_buttons.append(Button(Text("My data"), "privacy"))
+    if any(own_group.coordinates for own_group in own_groups):
+        footer_buttons.append(Button(Text("Manage group"), "manage", group_payload))
+    page_time = ctx.now if ctx.tx.capabilities.get(ctx.account).has_pages else None
+    return inbox.inbox(
+        ctx.registry.waiting(ctx), command.page, own_groups, join_button, footer_buttons, page_time
+    )

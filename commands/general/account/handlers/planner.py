@@ -1,13 +1,21 @@
-"""The notification planner: decides what a person is told now, and what later.
+"""The notification planner, which decides whether each notification is sent now, held or dropped.
 
-A `InboxItem` is the only statement of what is pending, so nothing has to be cancelled when a vote is cast. Each run
+Pending items (`InboxItem`) are the only source of notifications, so nothing has to be cancelled when a vote
+is cast. Each run of `plan_notifications` is idempotent, and:
 
-1. turns the needs that the person has not been told of into notifications,
-2. computes a time for each with the rules in `bot.models.delivery_log`,
-3. queues a message if any is due, which takes along whatever may come early,
-4. and stores the rest as held, with a timer for the first of them.
+1. turns the pending items that the person has not been told of into notifications;
+2. computes a time for each with the rules in `bot.models.delivery_log`;
+3. queues a message if any is due, and adds those that may be sent early;
+4. stores the rest as held, and schedules a job for the earliest.
 
-Running it again is always harmless.
+Every entry in the delivery log has a `Reason`, which people see in `/settings` (`delivery_log.py`). To
+learn why a reminder was held, look for its reason here:
+
+- `_Planner._plan_item` chooses the usual time, from the person's schedule and the deadline.
+- `_Planner._apply_delays` holds it during an absence (`AWAY`), or until morning after `DOWNTIME`.
+- `_select_for_sending` sends it early with another notification (`SHARED_MESSAGE`).
+- `_drop_undeliverable` drops it if the person cannot be reached, such as `OPTED_OUT` or `BLOCKED`.
+- `_drop_obsolete` drops it if the item is no longer pending (`NOT_NEEDED`).
 """
 
 from __future__ import annotations
@@ -38,37 +46,37 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 MAX_ITEMS: Final = 20
-"""Items that one message names. If more are due, they get a further message, because "and 3 more" tells nothing."""
+"""Items in one message. Any others get a further message, because "and 3 more" tells the reader nothing."""
 _KEPT_REASONS: Final = (Reason.URGENT, Reason.DOWNTIME)
-"""Times held for these reasons cannot be derived from the needs again, so a later run does not postpone them."""
+"""Reasons whose times cannot be derived from the pending items again, so a later run does not postpone them."""
 
 _DELAYS: Final[tuple[Reason, ...]] = (Reason.AWAY, Reason.DOWNTIME)
-"""These explain why something did not come when it was first due, so they stay in the log whatever happens next."""
+"""Reasons that explain why a notification was not sent when first due. Their entries always stay in the log."""
 
 
 @frozen
 class _Plan:
-    """A notification, and how it behaves when a message goes out for something else."""
+    """A planned notification, and whether it can share a message that is sent for another one."""
 
     notification: Notification
     fingerprint: str
     may_join: bool = True
-    """It may come early to share that message."""
+    """Whether it may be sent early, in a message that goes out anyway."""
     is_optional: bool = False
-    """It is only ever sent that way."""
+    """Whether it is only sent in such a message, and never causes one."""
 
 
 def index_needs(needs: Iterable[InboxItem]) -> dict[str, InboxItem]:
-    """Return needs by the key under which they are planned. Further needs about the same thing get a suffix."""
+    """Return pending items by their planning key. Further items about the same entity get a suffix."""
     by_key: dict[str, InboxItem] = {}
-    for need in needs:
-        key = need.thing
-        by_key[f"{key} {make_fingerprint(need.text)}" if key in by_key else key] = need
+    for item in needs:
+        key = item.thing
+        by_key[f"{key} {make_fingerprint(item.text)}" if key in by_key else key] = item
     return by_key
 
 
 def make_fingerprint(words: LazyText) -> str:
-    """Return a short hash by which a change of wording is noticed."""
+    """Return a short hash of a text, which is used to detect that an item's wording has changed."""
     return sha256(serialize_reply(Reply((Paragraph(words),))).encode()).hexdigest()[:16]
 
 
@@ -80,39 +88,41 @@ def run(
     *,
     urgent: bool,
 ) -> list[str]:
-    """Plan a person's notifications, and queue those that are due.
+    """Plan a person's notifications, queue those that are due, and store the others as held.
 
     Args:
-        call: The timer's call.
-        box: The person's settings.
-        needs: What is pending for them, from `index_needs`.
+        ctx: The job's context.
+        settings: The person's notification settings.
+        pending: Their pending items, from `index_pending_items`.
         updates: Recent results, minutes and weekly digests, if they are a member by email.
-        urgent: Somebody is waiting for them to hear what is new.
+        urgent: Whether new items should not wait for the daily message.
 
     Returns:
-        The keys of the items that were due, but that no private message can deliver.
+        The keys of the items that were due, but that no direct message can deliver.
     """
     tx, now = ctx.tx, ctx.now
     obstacle = box.find_obstacle(now)
     held = {entry.thing: entry for entry in delivery_log.list_planned(tx, box.person_id)}
     absences = dict(memberships.absences(tx, box.person_id, now))
-    items = notifications.list_notified(tx, box.person_id)
-    # What never arrived is planned again as soon as the person can be reached.
-    notified = {item.thing: item for item in items if item.is_delivered or obstacle}
-    owed = {entry.thing for entry in held.values() if entry.kind is NotificationKind.NEW}
-    owed |= {item.thing for item in items if item.kind == NotificationKind.NEW and not item.is_delivered}
-    # A timer always fires a little after its time. Planning from just before it keeps that time available.
+    notified_items = notifications.list_notified(tx, box.person_id)
+    # Undelivered items are planned again as soon as the person can be reached.
+    notified = {item.thing: item for item in notified_items if item.is_delivered or obstacle}
+    unannounced = {entry.thing for entry in held.values() if entry.kind is NotificationKind.NEW}
+    unannounced |= {
+        item.thing for item in notified_items if item.kind == NotificationKind.NEW and not item.is_delivered
+    }
+    # A job always fires slightly late. Planning from just before its time keeps that time available.
     missed = [
         entry.send_at for entry in held.values() if entry.send_at <= now and entry.reason is not Reason.AWAY
     ]
     after = min(missed) - datetime.resolution if missed else now
 
-    planner = _Planner(box, now, after, notified, held, owed, absences, urgent)
+    planner = _Planner(box, now, after, notified, held, unannounced, absences, urgent)
     plans = list(planner.plan(needs, updates))
     selected = _select(plans, now)
     if selected:
         sent = _drop(ctx, selected, held, obstacle) if obstacle else _queue(ctx, box, selected, held)
-        # What was announced just now may need a reminder later, and what is overdue needs its next notice.
+        # Plan again: an item that was just announced may need a reminder, and an overdue one its next notice.
         box = box if obstacle else replace(box, told_at=now)
         planner = replace(planner, box=box, after=now, notified=notified | sent, urgent=False)
         plans = list(planner.plan(needs, updates))
@@ -122,7 +132,7 @@ def run(
 
 @frozen
 class _Planner:
-    """Computes notifications from needs. It reads and writes nothing."""
+    """The pure part of the planner, which computes notifications and their times from pending items."""
 
     box: NotificationSettings
     now: datetime
@@ -137,27 +147,29 @@ class _Planner:
     urgent: bool
 
     def plan(self, needs: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]) -> Iterator[_Plan]:
-        """Yield a plan for everything that the person has not been told."""
-        for key, need in needs.items():
-            yield from map(self._apply_circumstances, self._plan_need(key, need))
+        """Yield a plan for each item and update that the person still has to be told or reminded of."""
+        for key, pending_item in needs.items():
+            yield from map(self._apply_circumstances, self._plan_need(key, pending_item))
         for update in updates:
             yield from map(self._apply_circumstances, self._plan_update(update))
 
     def _plan_need(self, key: str, need: InboxItem) -> Iterator[_Plan]:
-        box, earlier = self.box, self.notified.get(key)
+        """Yield the overdue notice, announcement or reminder that a pending item needs next."""
+        settings, previous = self.box, self.notified.get(key)
         fingerprint = need.revision or make_fingerprint(need.text)
         deadline = min(
-            (at for at in (need.due, need.expires) if at is not None and at > self.now), default=None
+            (moment for moment in (need.due, need.expires) if moment is not None and moment > self.now),
+            default=None,
         )
-        is_requested = earlier is not None and earlier.is_repeat_requested
-        is_announced = need.at_once or (box.by_mail and need.has_card) or key in self.owed
-        is_new = is_requested or (is_announced and (earlier is None or earlier.words != fingerprint))
+        is_requested = previous is not None and previous.is_repeat_requested
+        is_announced = need.at_once or (settings.by_mail and need.has_card) or key in self.owed
+        is_new = is_requested or (is_announced and (previous is None or previous.words != fingerprint))
 
-        def make(
-            kind: NotificationKind, time: SendTime, *, may_join: bool = True, is_optional: bool = False
+        def make_plan(
+            kind: NotificationKind, time: SendTime, *, can_send_early: bool = True, is_optional: bool = False
         ) -> _Plan:
             notification = Notification(
-                person_id=box.person_id,
+                person_id=settings.person_id,
                 group_id=need.group,
                 kind=kind,
                 thing=key,
@@ -166,36 +178,37 @@ class _Planner:
                 deadline=deadline,
                 reason=time[1],
             )
-            return _Plan(notification, fingerprint, may_join, is_optional)
+            return _Plan(notification, fingerprint, can_send_early, is_optional)
 
         if need.due is not None and need.due <= self.now and need.expires is None:
             after = max(self.after, need.due)
-            if is_new or earlier is None or earlier.told_at < need.due:
-                yield make(
-                    NotificationKind.OVERDUE, self._hurry(rules.get_regular_time(box.rhythm, after), earlier)
+            if is_new or previous is None or previous.told_at < need.due:
+                yield make_plan(
+                    NotificationKind.OVERDUE,
+                    self._hurry(rules.get_regular_time(settings.rhythm, after), previous),
                 )
             else:
-                time = rules.get_overdue_repeat_time(box.rhythm, after, earlier.told_at)
-                is_next_day = box.rhythm.day(time[0]) <= box.rhythm.day(self.now) + DAY
-                yield make(
-                    NotificationKind.OVERDUE, time, may_join=is_next_day and earlier.told_at < self.now
+                time = rules.get_overdue_repeat_time(settings.rhythm, after, previous.told_at)
+                is_next_day = settings.rhythm.day(time[0]) <= settings.rhythm.day(self.now) + DAY
+                yield make_plan(
+                    NotificationKind.OVERDUE, time, can_send_early=is_next_day and previous.told_at < self.now
                 )
             return
-        is_optional = box.by_mail and need.is_minor and not is_requested
+        is_optional = settings.by_mail and need.is_minor and not is_requested
         if is_new and not is_optional:
-            yield make(NotificationKind.NEW, self._get_announcement_time(need, deadline, earlier))
+            yield make_plan(NotificationKind.NEW, self._get_announcement_time(need, deadline, previous))
             return
-        if need.has_reminder and deadline is not None and not self._was_reminded(earlier, deadline):
-            time = rules.get_reminder_time(box.rhythm, self.after, deadline)
-            may_join = rules.counts_as_reminder(box.rhythm, self.now, deadline)
-            yield make(NotificationKind.REMINDER, time, may_join=may_join)
+        if need.has_reminder and deadline is not None and not self._was_reminded(previous, deadline):
+            time = rules.get_reminder_time(settings.rhythm, self.after, deadline)
+            can_send_early = rules.counts_as_reminder(settings.rhythm, self.now, deadline)
+            yield make_plan(NotificationKind.REMINDER, time, can_send_early=can_send_early)
         if is_new:
-            yield make(NotificationKind.NEW, (self.now + DAY, Reason.SHARED_MESSAGE), is_optional=True)
+            yield make_plan(NotificationKind.NEW, (self.now + DAY, Reason.SHARED_MESSAGE), is_optional=True)
 
     def _get_announcement_time(
         self, need: InboxItem, deadline: datetime | None, earlier: NotifiedItem | None
     ) -> SendTime:
-        box = self.box
+        settings = self.box
         if (
             need.date is not None
             and deadline
@@ -204,20 +217,25 @@ class _Planner:
             and earlier.deadline > self.now
         ):
             deadline = min(deadline, earlier.deadline)  # Nobody should turn up at a meeting's former time.
-        if box.by_mail:
-            regular = rules.get_regular_time(box.update_rhythm if need.has_card else box.rhythm, self.after)
+        if settings.by_mail:
+            regular = rules.get_regular_time(
+                settings.update_rhythm if need.has_card else settings.rhythm, self.after
+            )
         else:
-            regular = rules.get_regular_time(box.rhythm, self.after, rest_after=box.told_at)
-        send_at, reason = rules.meet_deadline(box.rhythm, self.after, deadline, self._hurry(regular, earlier))
+            regular = rules.get_regular_time(settings.rhythm, self.after, rest_after=settings.told_at)
+        send_at, reason = rules.meet_deadline(
+            settings.rhythm, self.after, deadline, self._hurry(regular, earlier)
+        )
         if earlier is not None and earlier.place is not None and deadline is not None:
             send_at = max(send_at, rules.get_earliest_update_time(earlier.told_at, deadline))
         return send_at, reason
 
     def _hurry(self, regular: SendTime, earlier: NotifiedItem | None) -> SendTime:
+        """Return the earlier of the regular and the urgent time in an urgent run, and otherwise the regular time."""
         if not self.urgent:
             return regular
-        # Anybody can cause a repeat or a change again and again. So a repeat never causes a second message in a day,
-        # and a changed item is hurried once a day at most.
+        # Anybody can trigger repeats and changes without limit. A repeat therefore never causes a second
+        # message in a day, and a changed item is expedited at most once a day.
         last_message_at = None
         if earlier is not None:
             last_message_at = self.box.told_at if earlier.is_repeat_requested else earlier.told_at
@@ -230,8 +248,8 @@ class _Planner:
         return rules.counts_as_reminder(self.box.rhythm, earlier.told_at, deadline)
 
     def _plan_update(self, update: EmailUpdate) -> Iterator[_Plan]:
-        earlier, fingerprint = self.notified.get(update.key), make_fingerprint(update.gist)
-        if earlier is None or earlier.words != fingerprint:
+        previous, fingerprint = self.notified.get(update.key), make_fingerprint(update.gist)
+        if previous is None or previous.words != fingerprint:
             send_at, reason = rules.get_result_time(self.box.update_rhythm, self.after, self.box.told_at)
             if update.is_summary and self.now - update.at <= rules.LATE_AFTER:
                 send_at, reason = update.at, Reason.SCHEDULED
@@ -257,19 +275,22 @@ class _Planner:
         time = notification.send_at, notification.reason
         held = self.held.get(notification.thing)
         if held is not None and held.kind is notification.kind and held.reason in _KEPT_REASONS:
-            time = min((held.send_at, held.reason), time, key=lambda t: t[0])
-        rhythm = self.box.rhythm
-        if self.now - time[0] > rules.LATE_AFTER and not rules.is_daytime(rhythm, self.now):
-            every_day = replace(rhythm, often=NotificationFrequency.DAILY, quiet=frozenset())
-            morning = every_day.next(self.now), Reason.DOWNTIME
+            time = min((held.send_at, held.reason), time, key=lambda candidate: candidate[0])
+        schedule = self.box.rhythm
+        if self.now - time[0] > rules.LATE_AFTER and not rules.is_daytime(schedule, self.now):
+            daily_schedule = replace(schedule, often=NotificationFrequency.DAILY, quiet=frozenset())
+            morning = daily_schedule.next(self.now), Reason.DOWNTIME
             time = (
-                rules.meet_deadline(every_day, self.now, notification.deadline, morning)[0],
+                rules.meet_deadline(daily_schedule, self.now, notification.deadline, morning)[0],
                 Reason.DOWNTIME,
             )
         return replace(plan, notification=replace(notification, send_at=time[0], reason=time[1]))
 
     def _find_return(self, group_id: int | None) -> datetime | None:
-        """Return when an absence ends. Something that names no group is held only by an absence from all of them."""
+        """Return when the person's absence from a group ends, or None if they are present.
+
+        An item without a group is held only by an absence from all their groups.
+        """
         if group_id is not None:
             return self.absences.get(group_id)
         ends = [end for end in self.absences.values() if end is not None]
@@ -277,7 +298,7 @@ class _Planner:
 
 
 def _select(plans: Sequence[_Plan], now: datetime) -> list[_Plan]:
-    """Return what is sent now: everything that is due, and whatever may join it without a further message."""
+    """Return the plans to send now: all that are due, and those that fit into the same messages early."""
     due = {plan.notification.thing: plan for plan in plans if plan.notification.send_at <= now}
     selected, capacity = dict(due), len(due) + -len(due) % MAX_ITEMS
     for plan in plans:
@@ -288,7 +309,7 @@ def _select(plans: Sequence[_Plan], now: datetime) -> list[_Plan]:
             )
             selected.setdefault(early.thing, replace(plan, notification=early))
     order = dict.fromkeys(plan.notification.thing for plan in plans)
-    return [selected[thing] for thing in order if thing in selected]
+    return [selected[key] for key in order if key in selected]
 
 
 def _queue(
@@ -297,23 +318,23 @@ def _queue(
     plans: Sequence[_Plan],
     held: dict[str, Notification],
 ) -> dict[str, NotifiedItem]:
-    """Queue the daily message, and return what the person has now been told."""
+    """Queue the daily message, and return the items that it tells the person of, by key."""
     tx, now = ctx.tx, ctx.now
     notifications.start_daily_message(tx, box, now)
     items = {}
     for start in range(0, len(plans), MAX_ITEMS):
         message = f"{box.person_id}/{ctx.generate_key()}"
         outbox.enqueue_card(tx, notifications.DAILY, message, box.address, now, Priority.LOW)
-        for place, plan in enumerate(plans[start : start + MAX_ITEMS]):
+        for position, plan in enumerate(plans[start : start + MAX_ITEMS]):
             _save(ctx, plan.notification.as_queued(message, box.address, now), held)
-            items[plan.notification.thing] = _remember(ctx, plan, message, place)
+            items[plan.notification.thing] = _remember(ctx, plan, message, position)
     return items
 
 
 def _drop(
     ctx: CommandContext[UnitOfWork], plans: Sequence[_Plan], held: dict[str, Notification], obstacle: Reason
 ) -> dict[str, NotifiedItem]:
-    """Log what a person who cannot be reached would have been told."""
+    """Log the notifications of an unreachable person as dropped, with the obstacle as the reason."""
     for plan in plans:
         _save(ctx, plan.notification.as_dropped(obstacle), held)
     return {plan.notification.thing: _remember(ctx, plan, "", None) for plan in plans}
@@ -342,7 +363,7 @@ def _hold(
     later: Sequence[Notification],
     held: dict[str, Notification],
 ) -> None:
-    """Store what is sent later, drop what is no longer pending, and set the timer for the next run."""
+    """Store later notifications as held, drop those no longer pending, and schedule the planner's next run."""
     for notification in later:
         _save(ctx, notification, held)
     for obsolete in held.values():
@@ -352,18 +373,18 @@ def _hold(
 
 
 def _save(ctx: CommandContext[UnitOfWork], notification: Notification, held: dict[str, Notification]) -> None:
-    """Write a log entry in place of the held one for the same thing, which is removed from `held`."""
-    earlier = held.pop(notification.thing, None)
-    if earlier is not None and _is_missed(earlier, notification, ctx.now):
-        _drop_obsolete(ctx, earlier)
-    elif earlier is not None:
-        notification = replace(notification, id=earlier.id, updated_at=earlier.updated_at)
-    if notification != earlier:
+    """Write a log entry in place of the held one for the same item, which is removed from `held`."""
+    previous = held.pop(notification.thing, None)
+    if previous is not None and _is_missed(previous, notification, ctx.now):
+        _drop_obsolete(ctx, previous)
+    elif previous is not None:
+        notification = replace(notification, id=previous.id, updated_at=previous.updated_at)
+    if notification != previous:
         delivery_log.save(ctx.tx, notification, ctx.now)
 
 
 def _is_missed(earlier: Notification, successor: Notification, now: datetime) -> bool:
-    """Return whether a held entry stays in the log, to explain why it did not come when it was first due."""
+    """Return whether a held entry stays in the log, to explain why it was not sent when first due."""
     if earlier.reason in _DELAYS:
         return successor.reason is not earlier.reason
     return _has_expired(earlier, now)

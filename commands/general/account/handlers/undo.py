@@ -1,4 +1,4 @@
-"""Module."""
+"""The undo command."""
 
 from __future__ import annotations
 
@@ -16,20 +16,24 @@ from storage.session import UnitOfWork
 
 
 def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
-    """Presses the Undo button of what the person did last in this group, or offers the way that is left. In a private
-    message it is their last step in any group."""
-    here = ctx.group_or_none
+    """Undo the caller's last action in this group, or in any of their groups from a direct message.
+
+    Raises:
+        CommandError: There is nothing to undo. If the action can be reversed another way, the error offers that.
+    """
+    group = ctx.group_or_none
     if command.step and ctx.is_undo:
         return take_back(ctx, command.step)
-    if here is not None:
-        buttons = last_undo(ctx, (here.id, 0))  # Who started a group did so before it was there.
+    if group is not None:
+        # Creating a group is recorded under 0, because the group did not exist yet.
+        buttons = last_undo(ctx, (group.id, 0))
     else:
-        mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
-        buttons = last_undo(ctx, (0, *(each.id for each in mine)))
+        own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+        buttons = last_undo(ctx, (0, *(own_group.id for own_group in own_groups)))
     if buttons is None:
         raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
     if any((UNDO, "yes") in button.values for button in buttons):
-        if here is None and (group_id := dict(buttons[0].values).get(GROUP)):
+        if group is None and (group_id := dict(buttons[0].values).get(GROUP)):
             ctx = ctx.within(people.context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
         return ctx.invoke_button(buttons[0])
     raise not_found(Text("There is no Undo for what you did last."), *buttons)

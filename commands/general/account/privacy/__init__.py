@@ -1,4 +1,4 @@
-"""What is stored of a person: told, given to them, and erased when they say so, or have long been in no group."""
+"""Personal data: showing and exporting it, and erasing it on request or after the retention period."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The commands about what is stored of oneself, as people type them."""
+"""Declarations of the privacy commands."""
 
 from typing import Annotated, Final
 

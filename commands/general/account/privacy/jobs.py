@@ -1,6 +1,6 @@
-"""With CONVENOR_FORGET, people who have been in no group for that long are warned, and erased 30 days later.
+"""Data retention: with CONVENOR_FORGET, people long in no group are warned, and erased 30 days later.
 
-Erasing cannot be undone. So the days are counted one by one, and only after the warning has arrived.
+Erasure cannot be undone, so the days are counted one by one, and only after the warning has been delivered.
 """
 
 from __future__ import annotations
@@ -25,35 +25,40 @@ from storage.session import UnitOfWork
 log = logging.getLogger(__name__)
 
 A_DAY: Final = 200
-"""New warnings. On the first day there may be thousands to send."""
+"""The limit on new warnings, because the first sweep may find thousands of people."""
 _NEARLY_A_DAY: Final = timedelta(hours=20)
-"""Each start sweeps, too. That is no new day."""
+"""The shortest time that counts as a day. A sweep also runs at each start, which must not count as one."""
 
 
 def sweep_idle_people(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Warn people who have been in no group for too long, and count the days until they are erased. It runs daily."""
-    tx, at, after = ctx.tx, ctx.now, ctx.registry.forgets_after
+    """Warn people who have been in no group for too long, and count the days until their erasure. It runs daily."""
+    tx, now, retention_period = ctx.tx, ctx.now, ctx.registry.forgets_after
     unwarned = 0
-    for each in retention.under_way(tx):
-        if after is None or each.counted_at > at or not retention.is_idle(tx, each.person_id, at - after):
-            retention.drop(tx, each.person_id)  # The setting is gone, the clock was wrong, or they are back.
-        elif at - each.counted_at >= _NEARLY_A_DAY:
-            unwarned += not each.is_warned
-            _count_day(ctx, each)
+    for countdown in retention.under_way(tx):
+        if (
+            retention_period is None
+            or countdown.counted_at > now
+            or not retention.is_idle(tx, countdown.person_id, now - retention_period)
+        ):
+            # Retention was switched off, the clock was wrong, or the person is active again.
+            retention.drop(tx, countdown.person_id)
+        elif now - countdown.counted_at >= _NEARLY_A_DAY:
+            unwarned += not countdown.is_warned
+            _count_day(ctx, countdown)
     if unwarned:
         log.warning(
             "not erased, since no warning has reached them: %d", unwarned, extra={"action": "not_warned"}
         )
-    if after is not None:
-        for person_id in retention.to_warn(tx, at - after, A_DAY):
+    if retention_period is not None:
+        for person_id in retention.to_warn(tx, now - retention_period, A_DAY):
             _warn(ctx, person_id)
         _tell_coordinators(ctx)
-        retention.plan_sweep(tx, at + DAY)
+        retention.plan_sweep(tx, now + DAY)
 
 
 def _count_day(ctx: CommandContext[UnitOfWork], state: Forgetting) -> None:
-    box = notifications.find_settings(ctx.tx, state.person_id)
-    has_bounced = box is not None and box.refused_at is not None and box.refused_at >= state.at
+    settings = notifications.find_settings(ctx.tx, state.person_id)
+    has_bounced = settings is not None and settings.refused_at is not None and settings.refused_at >= state.at
     state.days, state.counted_at = state.days + 1, ctx.now
     if state.days < NOTICE:
         return
@@ -64,39 +69,57 @@ def _count_day(ctx: CommandContext[UnitOfWork], state: Forgetting) -> None:
 
 
 def _warn(ctx: CommandContext[UnitOfWork], person_id: int) -> None:
-    """On each account, since some may be dead by now. A name on a list has none, and who was only invited was promised
-    no more e-mails: for these, the coordinators of their groups are told."""
-    tx, is_unknown = ctx.tx, has_no_account(ctx.tx, person_id)
-    retention.keep(tx, Forgetting(person_id=person_id, at=ctx.now, counted_at=ctx.now, is_warned=is_unknown))
-    for account in () if is_unknown else linking.list_accounts(tx, person_id):
+    """Start a countdown, and warn the person on all their accounts, since some may no longer be in use.
+
+    An offline member has no account, and an invitee was promised no further emails. For them, the
+    coordinators of their groups are notified instead.
+    """
+    tx, is_unreachable = ctx.tx, has_no_account(ctx.tx, person_id)
+    retention.keep(
+        tx, Forgetting(person_id=person_id, at=ctx.now, counted_at=ctx.now, is_warned=is_unreachable)
+    )
+    for account in () if is_unreachable else linking.list_accounts(tx, person_id):
         outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), ctx.now)
 
 
 def _tell_coordinators(ctx: CommandContext[UnitOfWork]) -> None:
-    """Of those whose days begin now, and who cannot be warned."""
+    """Notify coordinators of the people whose notice period starts now and who cannot be warned."""
     tx = ctx.tx
-    new = (each.person_id for each in retention.under_way(tx) if each.at == ctx.now and each.is_warned)
+    person_ids = (
+        countdown.person_id
+        for countdown in retention.under_way(tx)
+        if countdown.at == ctx.now and countdown.is_warned
+    )
     for group_id in sorted(
-        {part.group_id for person_id in new for part in personal_data.parts(tx, person_id)}
+        {
+            participation.group_id
+            for person_id in person_ids
+            for participation in personal_data.parts(tx, person_id)
+        }
     ):
-        for seat in memberships.list_coordinators(tx, group_id):
-            if (box := notifications.find_settings(tx, seat.person_id)) and box.account:
-                subject = f"{seat.person_id} {group_id} {ctx.now.isoformat()}"
-                outbox.post_once(tx, UNREACHED, subject, box.address, ctx.now)
+        for coordinator in memberships.list_coordinators(tx, group_id):
+            if (settings := notifications.find_settings(tx, coordinator.person_id)) and settings.account:
+                subject = f"{coordinator.person_id} {group_id} {ctx.now.isoformat()}"
+                outbox.post_once(tx, UNREACHED, subject, settings.address, ctx.now)
 
 
 def start_notice_period(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Start counting a person's notice period, now that the warning has reached them."""
-    state = retention.of_person(ctx.tx, int(subject))
-    if state is not None and not state.is_kept:
-        state.is_warned, state.days, state.counted_at = True, 0, ctx.now
+    countdown = retention.of_person(ctx.tx, int(subject))
+    if countdown is not None and not countdown.is_kept:
+        countdown.is_warned, countdown.days, countdown.counted_at = True, 0, ctx.now
 
 
 def erase_idle_person(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Erase a person whose notice period has ended. It runs in its own transaction, so it checks everything again."""
-    tx, person_id, after = ctx.tx, int(subject), ctx.registry.forgets_after
+    tx, person_id, retention_period = ctx.tx, int(subject), ctx.registry.forgets_after
     merging.lock(tx, person_id)
-    state, person = retention.of_person(tx, person_id), people.find_person(tx, person_id)
-    is_due = state is not None and state.is_warned and state.days >= NOTICE
-    if is_due and person and after and retention.is_idle(tx, person_id, ctx.now - after):
+    countdown, person = retention.of_person(tx, person_id), people.find_person(tx, person_id)
+    is_due = countdown is not None and countdown.is_warned and countdown.days >= NOTICE
+    if (
+        is_due
+        and person
+        and retention_period
+        and retention.is_idle(tx, person_id, ctx.now - retention_period)
+    ):
         erase_person(replace(ctx, person=person), person_id, is_asked=False)

@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding members whose data a coordinator may erase."""
 
 from __future__ import annotations
 
@@ -26,19 +26,19 @@ def find_offline_member(ctx: CommandContext[UnitOfWork], typed: str, is_key: boo
         numbers = {int(number[1])}
     else:
         numbers = {
-            seat.number
-            for seat in memberships.list_by_name(tx, group_id, normalize_name(typed.removeprefix("@")))
+            member.number
+            for member in memberships.list_by_name(tx, group_id, normalize_name(typed.removeprefix("@")))
         }
-    seat = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
-    if seat is None or seat.arrival == JoinMethod.GUEST or not people.name_of(tx, seat.person_id):
+    member = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
+    if member is None or member.arrival == JoinMethod.GUEST or not people.name_of(tx, member.person_id):
         raise not_found(
             Text(
                 "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
                 typed=typed,
             )
         )
-    if delegations.list_own_accounts(tx, seat.person_id):
+    if delegations.list_own_accounts(tx, member.person_id):
         raise permission_denied(
-            Text("{name} has an account, so only they can erase their data.", name=seat.name)
+            Text("{name} has an account, so only they can erase their data.", name=member.name)
         )
-    return seat
+    return member

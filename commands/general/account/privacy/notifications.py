@@ -1,4 +1,4 @@
-"""Module."""
+"""Warnings that personal data will be erased at the end of the retention period."""
 
 from __future__ import annotations
 
@@ -18,37 +18,41 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 WARNING: Final = "privacy warning"
-"""The message. Its subject is the id of the person."""
+"""The warning to a person. Its subject is their id."""
 UNREACHED: Final = "privacy unreached"
-"""The message for a coordinator. Its subject: they, the group, and when the days began."""
+"""The notice to a coordinator. Its subject is "coordinator's person id, group id, start of the notice period"."""
 NOTICE: Final = 30
-"""Days from the warning until the data is erased. One that has not arrived is sent again after as many."""
+"""Days from the warning to the erasure. An undelivered warning is sent again after the same time."""
 _KEEP: Final = Button(Text("Keep my data"), Keep.path, style=ButtonStyle.PRIMARY)
 
 
 def has_no_account(tx: UnitOfWork, person_id: int) -> bool:
-    box = notifications.find_settings(tx, person_id)
-    return box is None or box.account is None
+    """Return whether a person has no account to which a warning could be sent."""
+    settings = notifications.find_settings(tx, person_id)
+    return settings is None or settings.account is None
 
 
 def unreached(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """One message has all names of a group and a day."""
-    tx, (reader_id, group_id, at) = context.tx, context.subject.split()
-    listed = dict(retention.of_group(tx, int(group_id), datetime.fromisoformat(at)))
-    names = sorted(name for person_id, name in listed.items() if has_no_account(tx, person_id))
-    if not names or (box := notifications.find_settings(tx, int(reader_id))) is None:
+    """Render one notice to a coordinator that lists the people who will be erased and cannot be warned.
+
+    It covers one group and one day's sweep. Return None if nobody is left to list.
+    """
+    tx, (coordinator_id, group_id, started_at) = context.tx, context.subject.split()
+    names_by_id = dict(retention.of_group(tx, int(group_id), datetime.fromisoformat(started_at)))
+    names = sorted(name for person_id, name in names_by_id.items() if has_no_account(tx, person_id))
+    if not names or (settings := notifications.find_settings(tx, int(coordinator_id))) is None:
         return None
     text = Text(
         "These people of {group} have been in no group here for a long time, and I cannot write to them:",
         group=people.get_group(tx, int(group_id)).name,
     )
-    erased = Plural(
+    consequence = Plural(
         "In {n} day I erase their names. Numbers take their place in the record.",
         "In {n} days I erase their names. Numbers take their place in the record.",
         n=NOTICE,
     )
-    blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=join_and(*names))), Paragraph(erased)
-    return MessageContent(blocks, box.reader, push=Text("Names will be erased"))
+    blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=join_and(*names))), Paragraph(consequence)
+    return MessageContent(blocks, settings.reader, push=Text("Names will be erased"))
 
 
 def _text(days: int) -> LazyText:
@@ -60,33 +64,39 @@ def _text(days: int) -> LazyText:
 
 
 def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the warning that a person's data will be erased, or return None if it is obsolete or undeliverable."""
     person_id = int(context.subject)
-    state, box = (
+    countdown, settings = (
         retention.of_person(context.tx, person_id),
         notifications.find_settings(context.tx, person_id),
     )
-    if state is None or state.is_kept or box is None:
+    if countdown is None or countdown.is_kept or settings is None:
         return None
     account, web = ChannelRef.parse(context.address).account, context.registry.web
     if account.is_email and not (web and web.mails and web.address_of(context.tx, account)):
-        return None  # No e-mail would leave, and yet it would count as arrived.
-    stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
-    signed = Paragraph(Text("If you signed an open letter, your signature goes."))
+        return None  # No email would be sent, yet the warning would count as delivered.
+    what_stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
+    signature_note = Paragraph(Text("If you signed an open letter, your signature goes."))
     blocks = (
         Paragraph(_text(NOTICE)),
-        stays,
-        signed,
+        what_stays,
+        signature_note,
         ButtonRow((_KEEP,)),
     )
-    return MessageContent(blocks, box.reader, push=Text("Your data will be erased"), once_posted=WARNED_JOB)
+    return MessageContent(
+        blocks, settings.reader, push=Text("Your data will be erased"), once_posted=WARNED_JOB
+    )
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    state, after = retention.of_person(ctx.tx, ctx.person.id or 0), ctx.registry.forgets_after
+    """Yield an inbox item if the caller's data is about to be erased."""
+    countdown, retention_period = retention.of_person(ctx.tx, ctx.person.id or 0), ctx.registry.forgets_after
     if (
-        state is not None
-        and not state.is_kept
-        and after
-        and retention.is_idle(ctx.tx, state.person_id, ctx.now - after)
+        countdown is not None
+        and not countdown.is_kept
+        and retention_period
+        and retention.is_idle(ctx.tx, countdown.person_id, ctx.now - retention_period)
     ):
-        yield InboxItem(_text(max(NOTICE - state.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy"))
+        yield InboxItem(
+            _text(max(NOTICE - countdown.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy")
+        )

@@ -1,4 +1,4 @@
-"""Module."""
+"""Permission checks for erasing personal data."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from storage.session import UnitOfWork
 
 
 def may_erase(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError where a group that lives would be without a coordinator."""
-    mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
-    alone = [
-        each.name
-        for each in mine
-        if each.coordinates and len(memberships.list_coordinators(ctx.tx, each.id)) == 1
+    """Check that erasing the caller would not leave an active group without a coordinator."""
+    own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+    group_names = [
+        group.name
+        for group in own_groups
+        if group.coordinates and len(memberships.list_coordinators(ctx.tx, group.id)) == 1
     ]
-    if alone:
+    if group_names:
         raise CommandError(
             Text(
                 "Nothing was erased. You are the only coordinator of {groups}. Choose another"
                 " one: {role}. Or close the group: {close}",
-                groups=join_and(*alone),
+                groups=join_and(*group_names),
                 role=Code("/member role @name coordinator"),
                 close=Code("/group close"),
             )

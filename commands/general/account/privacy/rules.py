@@ -1,4 +1,4 @@
-"""How what is stored of somebody is divided into pages that every platform can show."""
+"""Pagination of a personal data export, within the limits of every platform."""
 
 from __future__ import annotations
 
@@ -7,30 +7,29 @@ from collections.abc import Sequence
 from bot.i18n import Text
 
 ROWS = 12
-"""Rows of one page at most."""
 LETTERS = 2400
-"""Characters of one page at most, unless one row alone is longer."""
+"""Characters per page, unless a single row is longer."""
 PIECE = 1800
-"""Characters of one row that stand together: a longer one goes on in the next piece."""
+"""Characters per paragraph. A longer row continues in the next chunk."""
 
 Row = tuple[Text, str]
-"""What the row is to the person, and the row as JSON."""
+"""A title that says what a row is, and the row as JSON."""
 
 
 def paged(rows: Sequence[Row]) -> list[list[Row]]:
-    """The rows in their order, page by page."""
+    """Divide rows into pages in their order, splitting rows that are too long for one paragraph."""
     pages: list[list[Row]] = [[]]
     room = LETTERS
     for title, row in rows:
-        for piece in pieces(row):
-            if pages[-1] and (len(pages[-1]) == ROWS or len(piece) > room):
+        for chunk in pieces(row):
+            if pages[-1] and (len(pages[-1]) == ROWS or len(chunk) > room):
                 pages.append([])
                 room = LETTERS
-            pages[-1].append((title, piece))
-            room -= len(piece)
+            pages[-1].append((title, chunk))
+            room -= len(chunk)
     return pages
 
 
 def pieces(row: str) -> list[str]:
-    """A row that is too long for one paragraph, in pieces."""
+    """Split a row into chunks that each fit into one paragraph."""
     return [row[start : start + PIECE] for start in range(0, len(row), PIECE)] or [row]

@@ -1,4 +1,4 @@
-"""What people see of what is stored about them, and before and after they erase it."""
+"""Rendering of the privacy summary, the data export and the confirmation of an erasure."""
 
 from __future__ import annotations
 
@@ -15,19 +15,23 @@ from storage.account.personal_data import Holding
 
 EXPORT, ERASE = "privacy export", "privacy erase"
 COPIED = 380
-"""Characters of a row that stands as code, from which it is copied as it is. A longer one may be parted between two
-messages, where code would come apart."""
+"""The longest row that is shown as code, for exact copying. A longer one may be split across two messages,
+which would break the code formatting.
+"""
 
 
 def nothing(*, erased: bool) -> Reply:
-    """To somebody whom we do not know. `erased`: of whom everything was erased but a mark."""
+    """Render the reply to a person about whom nothing is stored, except perhaps a marker of their erasure."""
     return Reply(
         (Heading(Text("My data")), Paragraph(Text("Convenor keeps nothing about you.")), *_mark(erased))
     )
 
 
 def kept(*, erased: bool, is_on_web: bool) -> Reply:
-    """`erased`: they have come back since. On the web no menu leads to tokens."""
+    """Render the summary of what is stored about a person, with buttons to export or erase it.
+
+    On the web it also links to API tokens, because no menu leads to them there.
+    """
     text = Text("Convenor keeps your name, accounts and settings, and what you wrote and voted.")
     buttons = ButtonRow(
         (
@@ -55,19 +59,19 @@ def _code(text: str) -> Text:
 
 
 def address(mail: str) -> Text:
-    """`mail` is empty where it cannot be read."""
+    """Return the export's line about the email address. `email` is empty if it cannot be decrypted here."""
     if mail:
         return Text("Your e-mail address: {mail}", mail=Code(mail))
     return Text("Your e-mail address is kept encrypted. Your inbox in the browser shows it.")
 
 
 def file(stored: Sequence[Holding], reader: UserLocale, address: Text | None) -> Attachment:
-    """All rows as JSON, under their titles."""
+    """Return a JSON attachment with all of a person's records, grouped by title."""
     rows: dict[str, list[Any]] = {}
-    for each in stored:
-        rows.setdefault(format_text(each.title, reader, PlainMarkup()), []).append(json.loads(each.row))
-    beside = (Heading(Text("Copy of my data")), *_about(len(stored), address))
-    return Attachment("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), beside)
+    for record in stored:
+        rows.setdefault(format_text(record.title, reader, PlainMarkup()), []).append(json.loads(record.row))
+    caption = (Heading(Text("Copy of my data")), *_about(len(stored), address))
+    return Attachment("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), caption)
 
 
 def _about(total: int, address: Text | None) -> Iterator[Block]:
@@ -83,15 +87,15 @@ def _about(total: int, address: Text | None) -> Iterator[Block]:
 
 
 def page(rows: Sequence[Row], number: int, pages: int, total: int, address: Text | None) -> tuple[Block, ...]:
-    """One page of all rows, each as JSON under its title."""
+    """Render one page of the export, with each row as JSON under its title."""
     blocks: list[Block] = [Heading(Text("Copy of my data, page {page} of {pages}", page=number, pages=pages))]
     if number == 1:
         blocks += _about(total, address)
-    above: Text | None = None
+    previous_title: Text | None = None
     for title, row in rows:
-        if title != above:
+        if title != previous_title:
             blocks.append(Heading(title))
-            above = title
+            previous_title = title
         blocks.append(Paragraph(_code(row) if len(row) <= COPIED else verbatim(row)))
     if number < pages:
         blocks.append(ButtonRow((Button(Text("Next page"), EXPORT, (("page", str(number + 1)),)),)))
@@ -102,6 +106,7 @@ def page(rows: Sequence[Row], number: int, pages: int, total: int, address: Text
 
 
 def done(left: Sequence[str]) -> Reply:
+    """Render the confirmation of an erasure, with the groups that the person has left."""
     blocks: list[Block] = [
         StatusLine(
             Text("Erased."), Text("Nothing here leads to you now, except backups and what was posted.")

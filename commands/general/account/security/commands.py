@@ -1,4 +1,4 @@
-"""Declarations of the account commands."""
+"""Declarations of the account security commands."""
 
 from typing import Annotated
 
@@ -29,7 +29,10 @@ class SignOut(Command):
 
 
 class ChangeEmail(Command):
-    """The address is no parameter: it comes from the link that proves it (`PlatformInfo.mail`)."""
+    """The command that confirms a new email address.
+
+    The address is not a parameter. It comes with the request, from the link that proves it.
+    """
 
     path = CHANGE_EMAIL
     title = Text("Use this address")
@@ -42,7 +45,7 @@ class ChangeEmail(Command):
 
 
 class RevertEmail(Command):
-    """Only the web adapter can send it, after it has checked the signature of the link."""
+    """The command that reverses an email change. Only the web adapter sends it, after verifying the link."""
 
     path = REVERT_EMAIL
     description = Text("Reverse a change of email address")

@@ -36,8 +36,8 @@ def _revoke_credentials(ctx: CommandContext[UnitOfWork], account: AccountRef) ->
     if person_id is None:
         revocations.revoke(tx, account, ctx.now)
         return ended
-    for own in linking.list_accounts(tx, person_id):
-        revocations.revoke(tx, own, ctx.now)
+    for linked_account in linking.list_accounts(tx, person_id):
+        revocations.revoke(tx, linked_account, ctx.now)
     linking.delete_code(tx, person_id)
     revoked = tokens.of_person(tx, person_id)
     for token in revoked:
@@ -124,9 +124,9 @@ def revert_email(ctx: CommandContext[UnitOfWork], command: RevertEmail) -> Reply
 
 def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
-    if mailbox := notifications.find_settings(tx, person_id):
-        rhythm = mailbox.rhythm
-        if rhythm.often is NotificationFrequency.CHANNEL:
-            rhythm = replace(rhythm, often=NotificationFrequency.DAILY)
-        notifications.store_mailbox(tx, replace(mailbox, rhythm=rhythm, refused_at=None))
+    if settings := notifications.find_settings(tx, person_id):
+        schedule = settings.rhythm
+        if schedule.often is NotificationFrequency.CHANNEL:
+            schedule = replace(schedule, often=NotificationFrequency.DAILY)
+        notifications.store_mailbox(tx, replace(settings, rhythm=schedule, refused_at=None))
         delivery_log.wake(tx, person_id, now)

@@ -16,7 +16,7 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 EMAIL_ADDED: Final = "email added"
-"""To a person's other accounts. Its subject is the browser account that got its first address."""
+"""The notice to a person's other accounts. Its subject is the browser account that got its first address."""
 
 
 def _get_reader(tx: UnitOfWork, person_id: int | None) -> UserLocale:
@@ -66,7 +66,7 @@ def render_email_added(context: MessageContext[UnitOfWork]) -> MessageContent | 
 
 
 def render_sign_in_link(context: MessageContext[UnitOfWork]) -> MessageContent:
-    """Render an email whose only purpose is to sign its reader in."""
+    """Render an email whose only purpose is to sign its recipient in."""
     text = Text("With this link you get in, once. It is good for 30 days.")
     return MessageContent(
         (Paragraph(text), ButtonRow((Button(Text("Open my inbox"), INBOX, style=ButtonStyle.PRIMARY),))),

@@ -1,0 +1,1 @@
+"""Rendering of the inbox, the daily message and the help."""

@@ -1,4 +1,4 @@
-"""What the help looks like."""
+"""Rendering of the help pages."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ FIRST_ROWS = 3
 
 
 def overview(commands: Sequence[tuple[str, LazyText]], more: Sequence[Button]) -> Reply:
-    """`commands`: the short names that are worth knowing, and what they do. `more` have no other button."""
+    """Render the main slash commands, given as (name, description), and a menu of further commands."""
     lines: LazyText = Text("")
-    for number, (name, about) in enumerate(commands):
-        line = Text("{name} {about}", name=Code(f"/{name}"), about=about)
+    for number, (name, description) in enumerate(commands):
+        line = Text("{name} {about}", name=Code(f"/{name}"), about=description)
         lines = Text("{above}\n{below}", above=lines, below=line) if number else line
     return Reply(
         (
@@ -39,18 +39,18 @@ def overview(commands: Sequence[tuple[str, LazyText]], more: Sequence[Button]) -
 
 
 def topic(noun: str, commands: Sequence[type[Command]]) -> Reply:
-    """A word of the list, with its commands."""
+    """Render the help for all commands that begin with one noun, such as `/poll`."""
     if len(commands) == 1:
         return command(commands[0])
     shown, rest = _split(commands)
     blocks: list[Block] = [
         Heading(_code(f"/{noun}")),
-        FieldList(tuple((_code(f"/{each.path}"), each.description) for each in shown)),
+        FieldList(tuple((_code(f"/{declaration.path}"), declaration.description) for declaration in shown)),
     ]
     if rest:
-        verbs = join_and(*(Code(each.path.partition(" ")[2]) for each in rest))
+        verbs = join_and(*(Code(declaration.path.partition(" ")[2]) for declaration in rest))
         blocks.append(Paragraph(Text("Also: {commands}.", commands=verbs)))
-    example = next((each.example for each in commands if each.example), "")
+    example = next((declaration.example for declaration in commands if declaration.example), "")
     return Reply((*blocks, *_example(example)))
 
 
@@ -59,28 +59,29 @@ def _example(line: str | Text) -> tuple[Paragraph, ...]:
 
 
 def meaning(term: Term) -> Reply:
-    """What a word means that people meet here."""
+    """Render the definition of a built-in term, with an example command."""
     return Reply((Heading(term.word), Paragraph(term.about), *_example(term.example)))
 
 
 def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
-    """What groups say of a word, each with the name of the group."""
+    """Render groups' own definitions of a term, given as (group name, glossary entry)."""
     blocks: list[Block] = []
-    for group, word in words[:MOST_ROWS]:
+    for group_name, entry in words[:MOST_ROWS]:
         blocks += (
-            Paragraph(with_label(Text("In {group}:", group=group), text_or_erased(word.meaning))),
-            Footnote(Text("Explained by {name}.", name=name_or_erased(word.name))),
+            Paragraph(with_label(Text("In {group}:", group=group_name), text_or_erased(entry.meaning))),
+            Footnote(Text("Explained by {name}.", name=name_or_erased(entry.name))),
         )
     return blocks
 
 
 def command(shown: type[Command]) -> Reply:
+    """Render a command's description, visible parameters and example."""
     blocks: list[Block] = [
         Heading(_code(f"/{shown.get_slash_name() or shown.path}")),
         Paragraph(shown.description),
     ]
-    params = [each for each in get_signature(shown).params if each.name != GROUP and not each.kind.hidden]
-    # What one must give comes first.
+    params = [param for param in get_signature(shown).params if param.name != GROUP and not param.kind.hidden]
+    # Required parameters come first.
     first, rest = _split(sorted(params, key=lambda param: not param.required))
     if first:
         descriptions = (
@@ -95,9 +96,9 @@ def command(shown: type[Command]) -> Reply:
 
 
 def _split(rows: Sequence[T]) -> tuple[Sequence[T], Sequence[T]]:
-    """The rows that are shown in full, and those that are only named."""
-    first = len(rows) if len(rows) <= MOST_ROWS else FIRST_ROWS
-    return rows[:first], rows[first:]
+    """Split rows into those that are shown in full and those that are only named."""
+    count = len(rows) if len(rows) <= MOST_ROWS else FIRST_ROWS
+    return rows[:count], rows[count:]
 
 
 def _code(text: str) -> Text:

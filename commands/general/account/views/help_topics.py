@@ -1,4 +1,4 @@
-"""Words that `/help` explains: what they mean, and a line that shows it."""
+"""The built-in terms that `/help` explains."""
 
 from __future__ import annotations
 
@@ -10,12 +10,14 @@ from bot.i18n.input_words import matches_text, to_english_keywords
 
 @frozen
 class Term:
+    """A term with its definition and an example command."""
+
     word: Text
     about: Text
     example: Text
 
     def named(self, language: str) -> str:
-        """As people type it."""
+        """Return the term in a language, case-folded for comparison with input."""
         return translate(self.word.source, language).casefold()
 
 
@@ -93,11 +95,11 @@ GLOSSARY = (
 
 
 def term(typed: str) -> Term | None:
-    """By the word, also in another language."""
-    words = to_english_keywords(typed)
-    ours = (
-        each
-        for each in GLOSSARY
-        if matches_text(typed, each.word.source) or each.word.source.casefold() in words
+    """Return the built-in term that a text names in any supported language, or None."""
+    keywords = to_english_keywords(typed)
+    matches = (
+        help_term
+        for help_term in GLOSSARY
+        if matches_text(typed, help_term.word.source) or help_term.word.source.casefold() in keywords
     )
-    return next(ours, None)
+    return next(matches, None)

@@ -1,4 +1,4 @@
-"""What waits for a person, as their inbox and their daily message show it."""
+"""Rendering of the inbox and the daily message."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from storage.groups.activity import OwnGroup
 ME = "me"
 _ABOUT = Text("Convenor helps working groups decide: ask a question, vote with one tap, and keep a record.")
 THINGS = 5
-"""How many waiting things are shown at once, and how many groups."""
+"""The number of pending items, and of groups, that are shown in full."""
 
 
 def inbox(
@@ -43,21 +43,29 @@ def inbox(
     start: Sequence[Button],
     page_at: datetime | None = None,
 ) -> Reply:
-    """`here` joins or starts a group, where that is possible; `start` are the buttons at the foot. `page_at`: the
-    time, if it is a page on the web."""
-    first = (page - 1) * THINGS
+    """Render one page of a person's pending items, followed by their groups.
+
+    Args:
+        items: All pending items, most urgent first.
+        page: The page number, from 1.
+        groups: The person's groups.
+        join_button: A button to join or create a group here, if that is possible.
+        footer_buttons: The buttons at the bottom.
+        page_time: The current time for a web page, or None for a chat.
+    """
+    offset = (page - 1) * THINGS
     blocks: list[Block] = [Heading(what_waits(len(needs)))]
-    if not needs and not groups:  # Somebody new, such as on the Home tab of Slack.
+    if not needs and not groups:  # Introduce the bot to a newcomer, for example on Slack's Home tab.
         blocks = [Heading(Text("Convenor")), Paragraph(_ABOUT)]
     addresses: dict[int | None, str] = {
         group.id: group.address or f"{GROUP_MARK}{group.id}" for group in groups
     }
-    for need in needs[first : first + THINGS]:
-        blocks += (need.on_page(page_at, addresses.get(need.group, "")),) if page_at else _thing(need)
-    left = len(needs) - first - THINGS
-    if left > 0:
+    for item in needs[offset : offset + THINGS]:
+        blocks += (item.on_page(page_at, addresses.get(item.group, "")),) if page_at else _thing(item)
+    remaining = len(needs) - offset - THINGS
+    if remaining > 0:
         blocks += [
-            Paragraph(and_more(left)),
+            Paragraph(and_more(remaining)),
             ButtonRow((Button(Text("Next", context="page"), ME, (("page", str(page + 1)),)),)),
         ]
     blocks.append(Divider())
@@ -79,26 +87,26 @@ def inbox(
 
 
 def _thing(need: InboxItem) -> tuple[Block, ...]:
-    """A screen reader that comes to a button alone says what it is about."""
+    """Render a pending item. Each button carries the item's text as context for screen readers."""
     buttons = tuple(replace(button, about=button.about or need.text) for button in need.buttons)
     return (Paragraph(need.text), *((ButtonRow(buttons),) if buttons else ()))
 
 
 def _group(group: OwnGroup, *, is_page: bool) -> Iterator[Block]:
-    who = [group.facilitator] if group.facilitator else []
+    facilitators = [group.facilitator] if group.facilitator else []
     name = Bold(group.name)
     if not group.is_present:
-        waits = Text("You wait to be let in to {group}.", group=name)
-        yield Paragraph(gone_words(name, lost_role=group.lost_role) if group.gone else waits)
+        pending_notice = Text("You wait to be let in to {group}.", group=name)
+        yield Paragraph(gone_words(name, lost_role=group.lost_role) if group.gone else pending_notice)
         return
     address = group.address if is_page else ""
     yield Paragraph(
         join_lines(
             page_link(name, address),
-            and_who_facilitates(activity(group.polls, group.actions, group.requests), who),
+            and_who_facilitates(activity(group.polls, group.actions, group.requests), facilitators),
         )
     )
-    if not address:  # Else its page has all that.
+    if not address:  # Otherwise the group's page has these links.
         yield ButtonRow(
             (
                 make_button(Text("Polls"), "poll list", group.id),
@@ -115,16 +123,16 @@ def _group(group: OwnGroup, *, is_page: bool) -> Iterator[Block]:
 
 
 def daily(things: Sequence[InboxItem | Paragraph], group: str, *, has_foot: bool) -> tuple[Block, ...]:
-    """Render the daily message. It names every item, and the first ones have buttons.
+    """Render the blocks of the daily message. Every pending item is listed, and the first ones have buttons.
 
-    A paragraph stands for an item that has been dealt with. The foot has **Settings**, and `group` if it is the
-    reader's only one.
+    A paragraph stands for an item that has been dealt with. The footer has a Settings button, and
+    `group_name` if the recipient has only one group.
     """
-    waiting = sum(isinstance(each, InboxItem) for each in things)
-    blocks: list[Block] = [Heading(what_waits(waiting))] if len(things) != 1 else []
-    for each in things[:THINGS]:
-        blocks += _thing(each) if isinstance(each, InboxItem) else (each,)
-    if others := [each.text for each in things[THINGS:] if isinstance(each, InboxItem)]:
+    pending_count = sum(isinstance(item, InboxItem) for item in things)
+    blocks: list[Block] = [Heading(what_waits(pending_count))] if len(things) != 1 else []
+    for item in things[:THINGS]:
+        blocks += _thing(item) if isinstance(item, InboxItem) else (item,)
+    if others := [item.text for item in things[THINGS:] if isinstance(item, InboxItem)]:
         blocks += [*map(Paragraph, others), ButtonRow((Button(Text("Open inbox"), ME),))]
     if not has_foot:
         return tuple(blocks)
@@ -134,30 +142,37 @@ def daily(things: Sequence[InboxItem | Paragraph], group: str, *, has_foot: bool
 
 
 def push(things: Sequence[InboxItem | Paragraph]) -> LazyText | None:
-    """For phones. A single thing speaks for itself."""
-    needs = [each for each in things if isinstance(each, InboxItem)]
-    if len(needs) < 2:
-        return needs[0].push if needs else None
-    return Text("{title}. First: {first}", title=what_waits(len(needs)), first=needs[0].text)
+    """Return the text of the daily message's push notification, or None to use the message's own text."""
+    pending = [item for item in things if isinstance(item, InboxItem)]
+    if len(pending) < 2:
+        return pending[0].push if pending else None
+    return Text("{title}. First: {first}", title=what_waits(len(pending)), first=pending[0].text)
 
 
 def unreached() -> InboxItem:
-    """For who wants messages, and whose platform refuses them."""
-    allow = Button(Text("How to allow it"), "help", (("topic", "messages"),))
-    return InboxItem(Text("I cannot message you."), (allow,), trouble=True, at_once=False, page=allow)
+    """Return the inbox item for a person who wants direct messages but whose platform rejects them."""
+    help_button = Button(Text("How to allow it"), "help", (("topic", "messages"),))
+    return InboxItem(
+        Text("I cannot message you."), (help_button,), trouble=True, at_once=False, page=help_button
+    )
 
 
 def how_to_allow(advice: LazyText | None) -> Reply:
-    """Explain how to allow private messages, with the platform's own `advice` if it has any."""
-    where = advice or Text(
+    """Explain how to allow direct messages, with the platform's own `advice` if it has any."""
+    instructions = advice or Text(
         "Your workspace may have switched my messages off. An administrator can allow them."
     )
-    again = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
-    return Reply((Paragraph(where), Paragraph(Text("Then press this button.")), ButtonRow((again,))))
+    retry_button = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
+    return Reply(
+        (Paragraph(instructions), Paragraph(Text("Then press this button.")), ButtonRow((retry_button,)))
+    )
 
 
 def change(notice: ChangeNotice, happened: Text, elsewhere: str, page: str | Button) -> InboxItem:
-    """`happened`: the words of its entry in the record."""
+    """Return the inbox item for a change notice.
+
+    `event_label` is the audit log's wording of the change. `group_name` is empty for the current group.
+    """
     text: LazyText = with_label(Text("{happened}:", happened=happened), text_or_erased(notice.title))
     if notice.is_undone:
         text = Text("{name} took this back. {change}", name=name_or_erased(notice.name), change=text)

@@ -1,0 +1,1 @@
+"""Handlers that show and verify the audit log, and record restores in it."""

@@ -1,4 +1,4 @@
-"""After a restore: each record has the gap, and each channel is told once what it means."""
+"""Recording the gap in each group's audit log after a backup was restored, and announcing it."""
 
 from __future__ import annotations
 
@@ -19,19 +19,22 @@ from storage.integrations import recipients
 from storage.session import UnitOfWork
 
 NUMBERED = ("poll", "decision", "objection", "action", "rota", "turn", "reminder", "request")
-"""What has short ids."""
+"""The kinds of entity that have short ids."""
 MOST_CARDS = 100
-"""In a channel, the newest: so many are brought up to date."""
+"""The number of newest cards that are refreshed in each channel."""
 REMEMBERED = timedelta(days=90)
-"""So long a button of something that is not there says that it was lost."""
+"""How long after a restore a missing entity is reported as lost."""
 
 
 def restore(ctx: CommandContext[UnitOfWork], since: datetime) -> None:
-    """Goes on with a group whose entries are lost `since` then. Doing it twice is doing it once."""
+    """Log that a group's changes after `since` are lost, and let the features react.
+
+    Short ids skip ahead, so that those of lost entities are not reused. Repeating the call has no effect.
+    """
     tx, group = ctx.tx, ctx.group
     facts = {"since": audit_chain.format_timestamp(since)}
-    last = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
-    if last is not None and json.loads(last.body)["facts"] == facts:
+    entry = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
+    if entry is not None and json.loads(entry.body)["facts"] == facts:
         return
     audit.append_entry(tx, group.id, audit.RESTORED, ctx.now, by=None, facts=facts)
     for kind in NUMBERED:
@@ -41,22 +44,26 @@ def restore(ctx: CommandContext[UnitOfWork], since: datetime) -> None:
 
 
 def tell(ctx: CommandContext[UnitOfWork]) -> None:
-    """Once in each channel."""
+    """Queue the restore notice for each of the group's channels, and refresh their newest cards.
+
+    Coordinators are notified if outside recipients are paused. A closed group is not told.
+    """
     tx, group = ctx.tx, ctx.group
-    last = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
-    if last is not None and group.stage is not GroupStatus.CLOSED:
-        for home in groups.list_channel_addresses(tx, group.id):
-            outbox.refresh_newest(tx, home, MOST_CARDS)  # They may show what is lost.
-            outbox.enqueue_card(tx, audit.RESTORED, f"{group.id}/{last.seq}", home, last.at)
+    entry = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
+    if entry is not None and group.stage is not GroupStatus.CLOSED:
+        for channel in groups.list_channel_addresses(tx, group.id):
+            # The cards may show lost changes.
+            outbox.refresh_newest(tx, channel, MOST_CARDS)
+            outbox.enqueue_card(tx, audit.RESTORED, f"{group.id}/{entry.seq}", channel, entry.at)
         if recipients.list_paused(tx, group, ctx.now):
             delivery_log.wake_coordinators(tx, group.id, ctx.now, urgent=True)
 
 
 def why_missing(ctx: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:
-    """A button may belong to something that was lost."""
+    """Return a note that the entity was lost, if the group was recently restored from a backup."""
     if ctx.group_or_none is None:
         return None
-    last = audit.latest_of_kind(ctx.tx, ctx.group.id, "", audit.RESTORED)
-    if last is None or ctx.now - last.at > REMEMBERED:
+    entry = audit.latest_of_kind(ctx.tx, ctx.group.id, "", audit.RESTORED)
+    if entry is None or ctx.now - entry.at > REMEMBERED:
         return None
-    return Text("This was lost on {day}.", day=ShortDay(last.at))
+    return Text("This was lost on {day}.", day=ShortDay(entry.at))

@@ -1,4 +1,4 @@
-"""Checks of a record. People who check the same one share most of the work."""
+"""Verification of a group's audit log. Results are cached, so that repeated checks share most of the work."""
 
 from __future__ import annotations
 
@@ -13,65 +13,73 @@ from storage import audit
 from storage.session import UnitOfWork
 
 SHORT = 2000
-"""A record with so many entries is checked whole each time. That takes less than a tenth of a second."""
+"""A log of up to this size is verified in full every time, which takes less than a tenth of a second."""
 WHOLE_AGAIN = timedelta(hours=1)
-"""A longer one is checked whole when the last time is so long ago. In between, only newer entries are."""
+"""How often a longer log is verified in full. In between, only new entries are verified."""
 
 
 @frozen
 class _Checked:
     began: datetime
-    """When all of it was last checked."""
+    """When the whole log was last verified."""
     found: audit_chain.ValidChain
 
 
 _checked: dict[str, _Checked] = {}
-"""What was found intact since the start, by the key of the group."""
+"""The last successful verification in this process, by group key."""
 
 
 def check(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | Damage:
-    """Whether the entries fit together, and what stands beside them fits to them."""
+    """Verify the hash chain, its stored head, and the columns and personal values that belong to each entry.
+
+    Returns:
+        The valid chain, or the first damaged entry.
+    """
     tx, group = ctx.tx, ctx.group
-    last = _shared(ctx)
-    known = last.found if last else None
+    cached = _shared(ctx)
+    known = cached.found if cached else None
     after = known.count if known else 0
     entries = audit.entries(tx, group.id, after)
-    found = audit_chain.verify(
+    chain = audit_chain.verify(
         ((entry.body, entry.hash if _agrees(entry) else "") for entry in entries), known
     )
-    if isinstance(found, audit_chain.BrokenChain):
-        return Damage(found.seq)
+    if isinstance(chain, audit_chain.BrokenChain):
+        return Damage(chain.seq)
     count, head = audit.get_head(tx, group.id)
-    # Entries cut off at the end leave a valid chain, but not the one whose head the group keeps.
-    if (found.count, found.head) != (count, head):
-        return Damage(min(found.count, count) + 1)
+    # A truncated log is still a valid chain, but its head differs from the one that the group stores.
+    if (chain.count, chain.head) != (count, head):
+        return Damage(min(chain.count, count) + 1)
     for seq, field, salt, value, body in audit.openings(tx, group.id, after):
         if json.loads(body).get("personal", {}).get(field) != audit_chain.salted_hash(salt, field, value):
             return Damage(seq, text=True)
-    _checked[group.key] = _Checked(last.began if last else ctx.now, found)
-    return found
+    _checked[group.key] = _Checked(cached.began if cached else ctx.now, chain)
+    return chain
 
 
 def _shared(ctx: CommandContext[UnitOfWork]) -> _Checked | None:
-    """The last check of this record, if it still counts."""
-    last = _checked.get(ctx.group.key)
-    if last is None or last.found.count <= SHORT or not last.began <= ctx.now < last.began + WHOLE_AGAIN:
+    """Return the cached verification of the group's log, if it can be reused."""
+    cached = _checked.get(ctx.group.key)
+    if (
+        cached is None
+        or cached.found.count <= SHORT
+        or not cached.began <= ctx.now < cached.began + WHOLE_AGAIN
+    ):
         return None
-    same = audit.hash_of(ctx.tx, ctx.group.id, last.found.count) == last.found.head
-    return last if same else None
+    is_unchanged = audit.hash_of(ctx.tx, ctx.group.id, cached.found.count) == cached.found.head
+    return cached if is_unchanged else None
 
 
 def _agrees(entry: audit.AuditEntry) -> bool:
-    """Whether what stands beside an entry, for searching and showing, is what the entry says."""
+    """Return whether the columns that are used for searching and display agree with the entry's hashed body."""
     try:
         body = json.loads(entry.body)
     except ValueError:
         return False
-    beside = {
+    columns = {
         "seq": entry.seq,
         "at": audit_chain.format_timestamp(entry.at),
         "by": audit_chain.format_actor(entry.by),
         "kind": entry.kind,
         "subject": entry.subject,
     }
-    return isinstance(body, dict) and all(body.get(name, "") == value for name, value in beside.items())
+    return isinstance(body, dict) and all(body.get(name, "") == value for name, value in columns.items())

@@ -1,12 +1,16 @@
-"""The glossary: words that a group explains for itself. `/help WORD` knows them, too."""
+"""A group's glossary of its own terms, which `/help WORD` also searches."""
 
 from __future__ import annotations
-
 from bot.framework import hooks
-from bot.framework.feature import Feature, Handler, Lookup
+from bot.framework.feature import Feature
+from bot.framework.feature import Handler
+from bot.framework.feature import Lookup
 from bot.i18n import Text
-from commands.general.groups.glossary import commands, handlers, lookup, permissions
+from commands.general.groups.glossary import commands
+from commands.general.groups.glossary import handlers
 from storage.session import UnitOfWork
+from commands.general.groups.glossary import lookup
+from commands.general.groups.glossary import permissions
 
 _GUARDS = {"word": permissions.may_change}
 
@@ -26,7 +30,7 @@ feature = Feature[UnitOfWork](
             commands.WORD,
             lookup.find,
             lookup.suggest,
-            lambda entry: str(entry.word),
+            lambda entry: str(entry.term),
             which=Text("Which word do you mean?"),
         ),
     ),

@@ -1,4 +1,4 @@
-"""The commands about a group's glossary, as people type them."""
+"""Declarations of the glossary commands."""
 
 from typing import Annotated, Final
 
@@ -36,7 +36,7 @@ class Add(Command):
             description=Text("a word, or several in quotes"), label=Text("Word"), max_length=560, bare=True
         ),
     ]
-    """Without quotes the meaning comes with it, and the window parts them."""
+    """The term. Unquoted input also contains the meaning, which the form splits off."""
     meaning: Annotated[str, _MEANING]
 
 

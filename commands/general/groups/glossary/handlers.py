@@ -1,4 +1,4 @@
-"""Members explain words. Who wrote a meaning can change or remove it, and so can facilitators."""
+"""Handlers of the glossary commands."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from storage.session import UnitOfWork
 
 MOST_WORDS: Final = 500
 LONGEST: Final = 60
-"""Characters of a word: so many fit behind `/help`."""
+"""The longest term, in characters, that fits the argument of `/help`."""
 LISTED = 10
 WRITTEN: Final = DailyQuota(
     member=30,
@@ -42,6 +42,12 @@ WRITTEN: Final = DailyQuota(
 
 
 def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+    """Add a term and its meaning to the group's glossary.
+
+    Raises:
+        CommandError: The term is invalid or already defined, the glossary is full, or the caller's daily
+            quota is used up.
+    """
     word = command.word.rstrip(":= ")
     if not any(map(str.isalnum, word)):
         raise invalid_argument("word", Text("A name needs letters or numbers."))
@@ -49,20 +55,20 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         raise invalid_argument(
             "word", Text("Your text has {length} characters. {most} fit.", length=len(word), most=LONGEST)
         )
-    if known := glossary.find(ctx.tx, ctx.group.id, word):
-        text = Text("“{word}” is already explained: {meaning}", word=known.word, meaning=known.meaning)
-        raise CommandError(text, buttons=_buttons(ctx, known)[:1])
+    if existing := glossary.find(ctx.tx, ctx.group.id, word):
+        text = Text("“{word}” is already explained: {meaning}", word=existing.word, meaning=existing.meaning)
+        raise CommandError(text, buttons=_buttons(ctx, existing)[:1])
     if glossary.count(ctx.tx, ctx.group.id) >= MOST_WORDS:
         raise CommandError(Text("A glossary has room for {n} words. Remove one first.", n=MOST_WORDS))
     return _save(ctx, Add, ctx.generate_key(), word, command.meaning, None)
 
 
 def add_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """`/glossary add PDP = Policy development process` has both in one text."""
-    typed = known.get("word", "")
-    parts = re.split(r"\s*[:=]\s*|\s[-–]\s", typed, maxsplit=1)
-    if len(parts) == 1 and typed.count(" ") > 1:
-        parts = typed.split(" ", 1)
+    """Split input such as "PDP = Policy development process" into the form's term and meaning."""
+    text = known.get("word", "")
+    parts = re.split(r"\s*[:=]\s*|\s[-–]\s", text, maxsplit=1)
+    if len(parts) == 1 and text.count(" ") > 1:
+        parts = text.split(" ", 1)
     if len(parts) == 1 or known.get("meaning"):
         return form
     values = dict(zip(("word", "meaning"), parts, strict=True))
@@ -70,6 +76,7 @@ def add_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: 
 
 
 def edit(ctx: CommandContext[UnitOfWork], command: Edit) -> Reply:
+    """Change the meaning of a glossary term."""
     may_change(ctx, command.word)
     require_change(command.word.meaning, command.meaning)
     return _save(ctx, Edit, command.word.key, command.word.word, command.meaning, command.word)
@@ -87,20 +94,23 @@ def _save(
     glossary.keep(ctx.tx, ctx.group.id, key, word, meaning, ctx.membership.number, ctx.now)
     _note(ctx, "glossary.changed" if before else "glossary.added", word, meaning)
     saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
-    how = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
+    hint = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
-        how = Paragraph(Text("Everybody finds it in the glossary."))
-    undo = make_undo_buttons(ctx, command, word=word, meaning=meaning, before=before and _as_kept(before))
-    return Reply((saved, how, ButtonRow(undo)))
+        hint = Paragraph(Text("Everybody finds it in the glossary."))
+    undo_buttons = make_undo_buttons(
+        ctx, command, word=word, meaning=meaning, before=before and _as_kept(before)
+    )
+    return Reply((saved, hint, ButtonRow(undo_buttons)))
 
 
 def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
-    word = command.word
-    may_change(ctx, word)
-    glossary.remove(ctx.tx, word.key)
-    _note(ctx, "glossary.removed", word.word, "")
-    undo = make_undo_buttons(ctx, Remove, word=word.word, meaning=None, before=_as_kept(word))
-    return Reply(render_ended(Text("Removed:"), verbatim(word.word), buttons=undo))
+    """Remove a term from the glossary, and offer to undo it."""
+    entry = command.word
+    may_change(ctx, entry)
+    glossary.remove(ctx.tx, entry.key)
+    _note(ctx, "glossary.removed", entry.word, "")
+    undo_buttons = make_undo_buttons(ctx, Remove, word=entry.word, meaning=None, before=_as_kept(entry))
+    return Reply(render_ended(Text("Removed:"), verbatim(entry.word), buttons=undo_buttons))
 
 
 def _as_kept(word: Word) -> tuple[str, str, str, int, datetime]:
@@ -108,16 +118,20 @@ def _as_kept(word: Word) -> tuple[str, str, str, int, datetime]:
 
 
 def take_back(ctx: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
-    """The word is as it was before, unless somebody has changed it since."""
-    now = glossary.find(ctx.tx, ctx.group.id, step["word"])
-    if (now.meaning if now else None) != step["meaning"]:
+    """Restore a glossary entry to its state before it was added, edited or removed.
+
+    Raises:
+        CommandError: Somebody has changed the entry since.
+    """
+    current = glossary.find(ctx.tx, ctx.group.id, step["word"])
+    if (current.meaning if current else None) != step["meaning"]:
         raise undo_conflict_error()
     if step["before"] is None:
-        assert now is not None, "it was added"
-        return remove(ctx, Remove(word=now))
-    key, word, meaning, author, at = step["before"]
-    glossary.keep(ctx.tx, ctx.group.id, key, word, meaning, author, datetime.fromisoformat(at))
-    _note(ctx, "glossary.changed" if now else "glossary.added", word, meaning)
+        assert current is not None, "it was added"
+        return remove(ctx, Remove(word=current))
+    key, word, meaning, author, written_at = step["before"]
+    glossary.keep(ctx.tx, ctx.group.id, key, word, meaning, author, datetime.fromisoformat(written_at))
+    _note(ctx, "glossary.changed" if current else "glossary.added", word, meaning)
     return Reply.of(Text("{word}: {meaning}", word=word, meaning=meaning))
 
 
@@ -126,31 +140,33 @@ def _note(ctx: CommandContext[UnitOfWork], kind: str, word: str, meaning: str) -
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    word: Word | None = known.get("word")
-    return replace(form.filled({"meaning": word.meaning}), question=verbatim(word.word)) if word else form
-
-
-# Reading
+    """Prefill the form with the current meaning of the term."""
+    entry: Word | None = known.get("word")
+    return replace(form.filled({"meaning": entry.meaning}), question=verbatim(entry.word)) if entry else form
 
 
 def list_words(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    """A search for a word itself shows it alone, with what can be done to it."""
-    every, group = glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), ctx.group
-    exact = [each for each in every if each.folded == glossary.as_sought(command.search)]
-    found = exact or [
-        each for each in every if has_words(f"{each.word} {each.meaning}", normalize_name(command.search))
+    """List or search the glossary. An exact match is shown alone, with buttons to edit or remove it."""
+    entries, group = glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), ctx.group
+    exact = [entry for entry in entries if entry.folded == glossary.as_sought(command.search)]
+    matches = exact or [
+        entry
+        for entry in entries
+        if has_words(f"{entry.word} {entry.meaning}", normalize_name(command.search))
     ]
-    shown, rest = found[(command.page - 1) * LISTED :][:LISTED], found[command.page * LISTED :]
-    listed: Block = FieldList(tuple((verbatim(each.word), verbatim(each.meaning)) for each in shown))
+    shown, rest = matches[(command.page - 1) * LISTED :][:LISTED], matches[command.page * LISTED :]
+    listing: Block = FieldList(tuple((verbatim(entry.word), verbatim(entry.meaning)) for entry in shown))
     if not shown:
-        listed = Paragraph(Text("I cannot find this word.") if every else Text("No word is explained yet."))
+        listing = Paragraph(
+            Text("I cannot find this word.") if entries else Text("No word is explained yet.")
+        )
     buttons = [*_buttons(ctx, exact[0])] if exact else []
     if can_use(ctx, get_signature(Add)):
         buttons.append(make_button(Text("Explain a word"), Add.path, group.id))
-    if not exact and any(passes_guard(may_change, ctx, each) for each in shown):
-        buttons += (make_button(each.title, each.path, group.id) for each in (Edit, Remove))
-    blocks: list[Block] = [Heading(Text("Glossary")), listed]
-    if rest and command.search:  # A button has no room for the words.
+    if not exact and any(passes_guard(may_change, ctx, entry) for entry in shown):
+        buttons += (make_button(action.title, action.path, group.id) for action in (Edit, Remove))
+    blocks: list[Block] = [Heading(Text("Glossary")), listing]
+    if rest and command.search:  # The search text does not fit into the payload of a "Next" button.
         blocks.append(Paragraph(and_more(len(rest))))
     elif rest:
         buttons.append(make_next_page_button(Text("Next", context="page"), List.path, group.id, command.page))
@@ -158,10 +174,11 @@ def list_words(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
 
 
 def _buttons(ctx: CommandContext[UnitOfWork], word: Word) -> tuple[Button, ...]:
-    able = (Edit, Remove) if passes_guard(may_change, ctx, word) else ()
-    return tuple(make_button(each.title, each.path, word.group_id, word=word.key) for each in able)
+    allowed = (Edit, Remove) if passes_guard(may_change, ctx, word) else ()
+    return tuple(make_button(action.title, action.path, word.group_id, word=word.key) for action in allowed)
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    """Yield a link to the glossary for a member's view of the group page, unless the glossary is empty."""
     if ctx.membership_or_none is not None and glossary.any_word(ctx.tx, ctx.group.id, ctx.begins):
         yield ButtonRow((make_button(Text("Glossary"), List.path, ctx.group.id),))

@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding and suggesting glossary entries."""
 
 from __future__ import annotations
 
@@ -20,16 +20,22 @@ SUGGESTED = 25
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Word:
-    word = (glossary.by_key if is_key else glossary.find)(ctx.tx, ctx.group.id, typed)
-    if word is None:
+    """Return the group's glossary entry for a term or a button's key.
+
+    Raises:
+        CommandError: There is no such entry.
+    """
+    entry = (glossary.by_key if is_key else glossary.find)(ctx.tx, ctx.group.id, typed)
+    if entry is None:
         raise not_found(
             Text("I cannot find this word."), make_button(Text("Glossary"), List.path, ctx.group.id)
         )
-    return word
+    return entry
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    found = filter_matches(
-        glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), typed, suits, lambda each: each.word
+    """Suggest the group's glossary terms that match the text."""
+    matches = filter_matches(
+        glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), typed, suits, lambda entry: entry.word
     )
-    return [Suggestion(each.word, verbatim(each.word)) for each in found[:SUGGESTED]]
+    return [Suggestion(entry.word, verbatim(entry.word)) for entry in matches[:SUGGESTED]]

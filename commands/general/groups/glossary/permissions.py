@@ -1,4 +1,4 @@
-"""Module."""
+"""Permission checks for the glossary."""
 
 from __future__ import annotations
 
@@ -11,6 +11,9 @@ from storage.session import UnitOfWork
 
 
 def may_change(ctx: CommandContext[UnitOfWork], word: Word) -> None:
-    seat = ctx.membership_or_none
-    if seat is None or (seat.number != word.author and seat.acts_as.rank < Role.FACILITATOR.rank):
+    """Check that the caller wrote the glossary entry or is at least a facilitator."""
+    membership = ctx.membership_or_none
+    if membership is None or (
+        membership.number != word.author and membership.acts_as.rank < Role.FACILITATOR.rank
+    ):
         raise permission_denied(Text("Only {name} or a facilitator can change this.", name=word.name))

@@ -1,4 +1,4 @@
-"""The channels of a group: coordinators add and remove them."""
+"""Adding and removing a group's channels, and resending messages that could not be posted in them."""
 
 from __future__ import annotations
 
@@ -31,35 +31,41 @@ from storage.session import UnitOfWork
 
 
 def home(ctx: CommandContext[UnitOfWork], command: Home) -> Reply:
-    """The page, unless something is to change. Typed in a channel without a group, it adds that channel."""
-    here = groups.find_by_channel(ctx.tx, str(ctx.request.channel.home))
-    is_ours = here is not None and here.id == ctx.group.id
+    """Add or remove a channel, or list the group's channels if no change is requested.
+
+    Typing the command in a channel that has no group adds that channel.
+    """
+    owner = groups.find_by_channel(ctx.tx, str(ctx.request.channel.home))
+    is_own_channel = owner is not None and owner.id == ctx.group.id
     if command.change is Change.REMOVE:
         return _remove(ctx, command.home or ctx.request.channel.home)
     if command.change is Change.ADD and command.home is not None and command.home.is_mailing_list:
         return mailing_lists.ask(ctx, command.home)
     on_web = not ctx.tx.capabilities.get(ctx.request.channel).has_channels
-    if command.change is Change.ADD and on_web:  # A page is no channel.
+    if command.change is Change.ADD and on_web:  # A web page cannot be added, so ask for a mailing list.
         raise FormRequired(Home.path)
     if command.change is Change.ADD or (
-        ctx.request.source is not RequestSource.PRESS and here is None and not on_web
+        ctx.request.source is not RequestSource.PRESS and owner is None and not on_web
     ):
         return _add(ctx)
-    adds, mails = not (is_ours or on_web or ctx.request.channel.is_private), bool(ctx.web and ctx.web.mails)
-    return views.channels(ctx.group, list_channels(ctx), adds=adds, mails=mails)
+    can_add_channel, can_add_mailing_list = (
+        not (is_own_channel or on_web or ctx.request.channel.is_private),
+        bool(ctx.web and ctx.web.mails),
+    )
+    return views.channels(ctx.group, list_channels(ctx), adds=can_add_channel, mails=can_add_mailing_list)
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """To add a mailing list, it asks for its address alone."""
+    """Replace the form's fields by a single email address when a mailing list is being added."""
     if known.get("change") is not Change.ADD:
         return form
-    fault = next((each.fault for each in form.fields if each.name == "home"), None)
+    error = next((field.fault for field in form.fields if field.name == "home"), None)
     address = FormField(
         "home",
         Text("E-mail address"),
         required=True,
         value=ctx.request.given.get("home", ""),
-        fault=fault,
+        fault=error,
         most=254,
         hint=Text("Of a mailing list, or of one person. We ask there first."),
     )
@@ -68,37 +74,40 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 
 
 def _remove(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
-    """The last one stays, since a group without a channel speaks nowhere. An administrator can free it all the
-    same. A group with a page needs no mailing list."""
-    tx, group, shown = ctx.tx, ctx.group, list_channels(ctx)
-    channel = next((each for each in shown if each.ref == ref), None)
+    """Remove a channel from the group.
+
+    A coordinator cannot remove the last one, because the group would have nowhere to post, unless it is a
+    mailing list and the group has a web page. A workspace administrator can free any channel.
+    """
+    tx, group, channels = ctx.tx, ctx.group, list_channels(ctx)
+    channel = next((candidate for candidate in channels if candidate.ref == ref), None)
     if channel is None:
-        names = join_and(*(each.words for each in shown))
+        names = join_and(*(candidate.words for candidate in channels))
         raise not_found(
             Text("{group} does not meet there. Its channels: {names}.", group=group.name, names=names)
         )
-    if len(shown) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.address):
+    if len(channels) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.address):
         raise CommandError(
             Text("This is the only channel of {group}. Add another one first.", group=group.name)
         )
     if ctx.is_coordinator:
-        offices.require_no_pending_vote(ctx)  # Its voters may see it nowhere else.
-    for seat in memberships.list_current(tx, group.id) if ctx.is_coordinator else ():
-        is_exposed = offices.is_protected(ctx, seat) and not seat.by_mail
-        if is_exposed and sync_state.has_left(tx, seat.person_id, group.id, without=str(ref)):
-            offices.require_can_remove(ctx, seat)  # They are in no other channel.
+        offices.require_no_pending_vote(ctx)  # This may be the only channel where voters see that poll.
+    for member in memberships.list_current(tx, group.id) if ctx.is_coordinator else ():
+        is_protected = offices.is_protected(ctx, member) and not member.by_mail
+        if is_protected and sync_state.has_left(tx, member.person_id, group.id, without=str(ref)):
+            offices.require_can_remove(ctx, member)  # Removing their only channel would remove the member.
     groups.remove_home(tx, group.id, str(ref))
     if ctx.is_coordinator:
         _entry(ctx, "removed", str(ref))
-        back = (
+        undo_buttons = (
             make_inverse_buttons(Home.path, *group.mark, ("change", "add"))
             if ref == ctx.request.channel.home
             else ()
         )
         return Reply.of(
-            Text("{removed} {channel}", removed=Bold(Text("Removed:")), channel=channel.words), *back
+            Text("{removed} {channel}", removed=Bold(Text("Removed:")), channel=channel.words), *undo_buttons
         )
-    entry = audit.append_entry(
+    entry_number = audit.append_entry(
         tx,
         group.id,
         "group.freed",
@@ -107,26 +116,26 @@ def _remove(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
         facts={"home": str(ref)},
         personal={"name": (ctx.generate_key(), ctx.request.known.name)},
     )
-    outbox.enqueue_message(tx, FREED, f"{group.id}/{entry}", str(ref), ctx.now)
+    outbox.enqueue_message(tx, FREED, f"{group.id}/{entry_number}", str(ref), ctx.now)
     return Reply.of(Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.words))
 
 
 def _add(ctx: CommandContext[UnitOfWork]) -> Reply:
-    tx, group, where = ctx.tx, ctx.group, ctx.request.channel
-    channel, known = str(where.home), ctx.request.known
+    tx, group, origin = ctx.tx, ctx.group, ctx.request.channel
+    channel, platform_info = str(origin.home), ctx.request.known
     if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can add a channel.", group=group.name))
-    if where.is_private:
+    if origin.is_private:
         raise CommandError(Text("A group meets in a channel. Type this in the channel that you want to add."))
     check_channel(ctx)
-    here = groups.find_by_channel(tx, channel)
-    if here is not None and here.id == group.id:
+    owner = groups.find_by_channel(tx, channel)
+    if owner is not None and owner.id == group.id:
         raise CommandError(Text("{group} meets here already.", group=group.name))
-    if here is not None and here.stage is not GroupStatus.CLOSED:
-        raise CommandError(Text("{group} meets in this channel. Choose another one.", group=here.name))
-    if here is not None:
-        groups.remove_home(tx, here.id, channel)
-    if not groups.add_channel(tx, group.id, channel, ctx.now, known.channel):
+    if owner is not None and owner.stage is not GroupStatus.CLOSED:
+        raise CommandError(Text("{group} meets in this channel. Choose another one.", group=owner.name))
+    if owner is not None:
+        groups.remove_home(tx, owner.id, channel)
+    if not groups.add_channel(tx, group.id, channel, ctx.now, platform_info.channel):
         raise CommandError(Text("Somebody gave this channel to another group just now."))
     _entry(ctx, "added", channel)
     dead_letters.retry_dead_letters(tx, channel, ctx.now)
@@ -137,7 +146,7 @@ def _add(ctx: CommandContext[UnitOfWork]) -> Reply:
         added=Bold(Text("Added:")),
         group=group.name,
     )
-    return Reply((Paragraph(added), *views.not_allowed_here(known)))
+    return Reply((Paragraph(added), *views.not_allowed_here(platform_info)))
 
 
 def _entry(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
@@ -146,18 +155,24 @@ def _entry(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
 
 
 def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
-    """What becomes of them is added to the answer, as for all new messages."""
-    found = dead_letters.in_homes(ctx.tx, ctx.group.id)
-    if not found:
+    """Queue the group's undelivered messages again.
+
+    The engine adds the outcome of the delivery to the reply, as it does for all new messages.
+
+    Raises:
+        CommandError: No message has failed, or none can be retried.
+    """
+    failures = dead_letters.in_homes(ctx.tx, ctx.group.id)
+    if not failures:
         raise CommandError(Text("Nothing of {group} waits to be posted again.", group=ctx.group.name))
     count = sum(
-        dead_letters.retry_dead_letters(ctx.tx, address, ctx.now, trouble)
-        for address, is_given_up, trouble in found
-        if can_be_posted_again(trouble, is_given_up=is_given_up)
+        dead_letters.retry_dead_letters(ctx.tx, address, ctx.now, failure)
+        for address, is_dead_letter, failure in failures
+        if can_be_posted_again(failure, is_given_up=is_dead_letter)
     )
     if not count:
-        address, is_given_up, trouble = found[0]
+        address, is_dead_letter, failure = failures[0]
         raise CommandError(
-            explain(trouble, ChannelRef.parse(address), ctx.tx.capabilities, is_given_up=is_given_up)
+            explain(failure, ChannelRef.parse(address), ctx.tx.capabilities, is_given_up=is_dead_letter)
         )
     return Reply.of(Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count))

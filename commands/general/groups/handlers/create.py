@@ -1,4 +1,4 @@
-"""`/group create`: starts a group in a channel, by two windows at most."""
+"""Creating a group, in at most two forms."""
 
 from __future__ import annotations
 
@@ -50,45 +50,55 @@ _BY_ROLE = Text("Roles that only moderators give. Leave empty, and everybody can
 
 
 def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
-    """The person who asks coordinates the group. What is left empty comes from their profile. Typed without
-    `rules:` it has the four usual stakeholder groups and decides by simple majority."""
+    """Create a group, with the caller as its coordinator.
+
+    The language and time zone default to the caller's. Without `rules:` and `stakeholders:`, the group has
+    the four default stakeholder groups and decides by simple majority.
+
+    Raises:
+        CommandError: An argument is invalid, or the caller cannot create a group here.
+        FormRequired: The second form has to ask for the stakeholder groups or the quorum.
+    """
     ctx = _in_place(ctx, command)
-    tx, where = ctx.tx, ctx.request.channel
-    here = _must_be_free(ctx)
-    faults = unused_name(ctx, command.name)
-    if command.turnout == quorum.ANOTHER and not faults:
+    tx, origin = ctx.tx, ctx.request.channel
+    closed_group = _must_be_free(ctx)
+    errors = unused_name(ctx, command.name)
+    if command.turnout == quorum.ANOTHER and not errors:
         raise FormRequired(Create.path, {**ctx.request.given, "turnout": "another"})
-    zone = command.zone or own_zone(ctx.person, ctx.request.known) or "UTC"  # Not that of another group.
+    # The locale's time zone may come from another group, so it is not used.
+    timezone = command.zone or own_zone(ctx.person, ctx.request.known) or "UTC"
     language = command.language or negotiate_language(ctx.locale.language)
-    roles = _roles(ctx, command, faults)
-    stakeholders = _stakeholders(ctx, command, language, faults)
-    refuse(faults)
+    roles = _roles(ctx, command, errors)
+    stakeholders = _stakeholders(ctx, command, language, errors)
+    refuse(errors)
     _must_have_group_left(ctx)
 
     person_id = tx.person_of(ctx.account, ctx.person.name, ctx.now)
-    key, joining = ctx.generate_key(), JoinPolicy.ROLES if roles else JoinPolicy.OPEN
-    group_id = groups.create(tx, key, command.name, zone, language, ctx.now)
-    channel = str(where.home)
-    if here is not None:
-        groups.remove_home(tx, here.id, channel)
+    key, join_policy = ctx.generate_key(), JoinPolicy.ROLES if roles else JoinPolicy.OPEN
+    group_id = groups.create(tx, key, command.name, timezone, language, ctx.now)
+    channel = str(origin.home)
+    if closed_group is not None:
+        groups.remove_home(tx, closed_group.id, channel)
     if not groups.add_channel(tx, group_id, channel, ctx.now, ctx.request.known.channel):
         raise CommandError(Text("Somebody started a group in this channel just now."))
-    for place, name in enumerate(stakeholders):
-        groups.add_stakeholder(tx, group_id, name, place)
-    rules: Charter = ctx.registry.entities["preset"].find(ctx, command.rules or Rules.MAJORITY, False)
+    for position, name in enumerate(stakeholders):
+        groups.add_stakeholder(tx, group_id, name, position)
+    charter: Charter = ctx.registry.entities["preset"].find(ctx, command.rules or Rules.MAJORITY, False)
     overrides = ""
     if command.turnout not in (None, quorum.USUAL):
-        rules, overrides = (
-            rules.changed("", "turnout", command.turnout, OVERRIDE),
+        charter, overrides = (
+            charter.changed("", "turnout", command.turnout, OVERRIDE),
             f"turnout={command.turnout}",
         )
-    written = json.dumps(rules.to_json(), ensure_ascii=False, sort_keys=True)
-    charters.begin(tx, ctx.generate_key(), group_id, rules.preset, overrides, written, ctx.now)
-    own_name = ctx.request.known.name or ctx.person.name
-    came = JoinMethod.FOUNDER
+    charter_json = json.dumps(charter.to_json(), ensure_ascii=False, sort_keys=True)
+    charters.begin(tx, ctx.generate_key(), group_id, charter.preset, overrides, charter_json, ctx.now)
+    founder_name = ctx.request.known.name or ctx.person.name
+    join_method = JoinMethod.FOUNDER
     offices.appoint_founder(
         tx,
-        memberships.add_membership(tx, group_id, person_id, 1, own_name, Role.MEMBER, ctx.now, arrival=came),
+        memberships.add_membership(
+            tx, group_id, person_id, 1, founder_name, Role.MEMBER, ctx.now, arrival=join_method
+        ),
     )
     append_entry(
         tx,
@@ -98,12 +108,12 @@ def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
         by=1,
         facts={
             "name": command.name,
-            "zone": zone,
+            "zone": timezone,
             "language": language,
-            "joining": joining.value,
+            "joining": join_policy.value,
             "home": channel,
             "stakeholders": list(stakeholders),
-            "charter": rules.to_json(),
+            "charter": charter.to_json(),
         },
     )
     append_entry(
@@ -114,46 +124,54 @@ def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
         by=1,
         subject="participant 1",
         facts={"participant": 1, "stakeholder": "", "role": Role.COORDINATOR.value, "state": "confirmed"},
-        personal={"name": (ctx.generate_key(), own_name)},
+        personal={"name": (ctx.generate_key(), founder_name)},
     )
     if roles:
-        groups.get_row(tx, group_id).joining = joining
-    ctx.emit(GroupCreated(group_id, zone))
-    for home in groups.list_channel_addresses(tx, group_id):
-        pinned_card.post(tx, group_id, home, ctx.now)
-    address = where.channel if create_on_web.is_on_web(ctx) else ""
+        groups.get_row(tx, group_id).joining = join_policy
+    ctx.emit(GroupCreated(group_id, timezone))
+    for channel_address in groups.list_channel_addresses(tx, group_id):
+        pinned_card.post(tx, group_id, channel_address, ctx.now)
+    address = origin.channel if create_on_web.is_on_web(ctx) else ""
     groups.get_row(tx, group_id).address = address
     group = Group(
-        group_id, key, command.name, zone, language, GroupStatus.FORMING, joining, ctx.now, address=address
+        group_id,
+        key,
+        command.name,
+        timezone,
+        language,
+        GroupStatus.FORMING,
+        join_policy,
+        ctx.now,
+        address=address,
     )
     if command.public or command.about_:
-        seat = tx.context(ctx.account, where, group_id).seat
-        first = Set(public=command.public or None, about_=command.about_)
-        set_settings(replace(ctx, group_or_none=group, membership_or_none=seat), first)
-    seat = tx.context(ctx.account, where, group_id).seat
+        membership = tx.context(ctx.account, origin, group_id).seat
+        initial_settings = Set(public=command.public or None, about_=command.about_)
+        set_settings(replace(ctx, group_or_none=group, membership_or_none=membership), initial_settings)
+    membership = tx.context(ctx.account, origin, group_id).seat
     for role in roles:
-        named = RoleMappingAdded(role, role.name.removeprefix("@"))
-        replace(ctx, group_or_none=group, membership_or_none=seat).emit(named)
-    voters = voter_rolls.count_eligible_voters(tx, group_id).total() if roles else None
-    answer = views.created(group, ctx.request.known, voters)
-    context = tx.context(ctx.account, where, group_id)
-    there = replace(ctx, person=context.person or ctx.person).within(context)
-    return replace(create_on_web.first_steps(there, command) or answer, reader=there.locale)
+        event = RoleMappingAdded(role, role.name.removeprefix("@"))
+        replace(ctx, group_or_none=group, membership_or_none=membership).emit(event)
+    voter_count = voter_rolls.count_eligible_voters(tx, group_id).total() if roles else None
+    reply = views.created(group, ctx.request.known, voter_count)
+    group_context = tx.context(ctx.account, origin, group_id)
+    group_ctx = replace(ctx, person=group_context.person or ctx.person).within(group_context)
+    return replace(create_on_web.first_steps(group_ctx, command) or reply, reader=group_ctx.locale)
 
 
 def _in_place(ctx: CommandContext[UnitOfWork], command: Create) -> CommandContext[UnitOfWork]:
-    """The same, asked where the group will be."""
+    """Return a context whose channel is the one in which the group will be created."""
     if create_on_web.is_on_web(ctx):
         return create_on_web.at_its_page(ctx, command.name)
     return _in_channel(ctx, command.channel)
 
 
 def _in_channel(ctx: CommandContext[UnitOfWork], channel: str) -> CommandContext[UnitOfWork]:
-    """The same, asked in the channel that was picked in a private conversation."""
+    """Return a context for the channel that was picked in a direct message, or `ctx` if none was."""
     if not channel or not _picks(ctx):
         return ctx
-    there = ChannelRef(ctx.request.channel.platform, ctx.request.known.picks_from, channel)
-    return replace(ctx, request=replace(ctx.request, channel=there))
+    picked = ChannelRef(ctx.request.channel.platform, ctx.request.known.picks_from, channel)
+    return replace(ctx, request=replace(ctx.request, channel=picked))
 
 
 def _picks(ctx: CommandContext[UnitOfWork]) -> bool:
@@ -161,36 +179,38 @@ def _picks(ctx: CommandContext[UnitOfWork]) -> bool:
 
 
 def _must_have_group_left(ctx: CommandContext[UnitOfWork]) -> None:
-    started = 0 if ctx.person.id is None else groups.started_since(ctx.tx, ctx.person.id, ctx.now - DAY)
-    if started >= STARTED and ctx.registry.has_budgets:
-        raise CommandError(Text("You started {n} groups today. You can start more tomorrow.", n=started))
+    created_count = 0 if ctx.person.id is None else groups.started_since(ctx.tx, ctx.person.id, ctx.now - DAY)
+    if created_count >= STARTED and ctx.registry.has_budgets:
+        raise CommandError(
+            Text("You started {n} groups today. You can start more tomorrow.", n=created_count)
+        )
 
 
 def _must_be_free(ctx: CommandContext[UnitOfWork]) -> Group | None:
-    """The closed group that the channel belonged to, if any. Raises CommandError where no group can be started."""
-    where = ctx.request.channel
-    if where.is_private:
+    """Check that a group can be created in the channel, and return the closed group that had it, if any."""
+    origin = ctx.request.channel
+    if origin.is_private:
         raise CommandError(Text("A group meets in a channel. Type {line} there.", line=Code("/manage")))
-    here = groups.find_by_channel(ctx.tx, str(where.home))
-    if here is None and (shared := people.at_shared(ctx.tx, where)) is not None:
+    owner = groups.find_by_channel(ctx.tx, str(origin.home))
+    if owner is None and (shared_group_id := people.at_shared(ctx.tx, origin)) is not None:
         raise CommandError(
-            Text("{group} meets in this channel.", group=people.get_group(ctx.tx, shared).name)
+            Text("{group} meets in this channel.", group=people.get_group(ctx.tx, shared_group_id).name)
         )
-    if here is not None and here.stage is not GroupStatus.CLOSED:
+    if owner is not None and owner.stage is not GroupStatus.CLOSED:
         raise CommandError(
-            Text("{group} meets in this channel. Start yours in another one.", group=here.name)
+            Text("{group} meets in this channel. Start yours in another one.", group=owner.name)
         )
     if not ctx.request.known.may_start:
         raise permission_denied(Text("Only people who can manage this channel can start a group here."))
     check_channel(ctx)
-    return here
+    return owner
 
 
 def _roles(ctx: CommandContext[UnitOfWork], command: Create, faults: list[FieldError]) -> list[UserGroup]:
-    """The roles and user groups among the stakeholder groups. Who has one can vote, and nobody else."""
-    known, roles = ctx.request.known.user_groups, list[UserGroup]()
+    """Return the platform roles and user groups named as stakeholder groups. Only their members can vote."""
+    user_groups, roles = ctx.request.known.user_groups, list[UserGroup]()
     for name in _names(command):
-        role = known.get(name)
+        role = user_groups.get(name)
         if role is not None and role.mark:
             roles.append(role)
         elif role is not None and role.lacks:
@@ -212,58 +232,68 @@ def _names(command: Create) -> tuple[str, ...]:
 def _stakeholders(
     ctx: CommandContext[UnitOfWork], command: Create, language: str, faults: list[FieldError]
 ) -> list[str]:
-    """Their names. Raises FormRequired where the second window asks for them."""
+    """Return the names of the new group's stakeholder groups.
+
+    Raises:
+        FormRequired: The second form has to ask for them.
+    """
     wanted = tuple(name.removeprefix("@") for name in _names(command))
     wanted = wanted or tuple(stakeholders_in(command.people)[:STAKEHOLDERS])
     if not wanted and command.rules in (Rules.MAJORITY, Rules.CONSENT):
         return []
-    has_window = ctx.request.source is RequestSource.FORM and not create_on_web.is_on_web(ctx)
-    if not wanted and command.rules is Rules.BALANCED and has_window and not faults:
+    can_open_form = ctx.request.source is RequestSource.FORM and not create_on_web.is_on_web(ctx)
+    if not wanted and command.rules is Rules.BALANCED and can_open_form and not faults:
         raise FormRequired(Create.path, ctx.request.given)
-    planned = plan(
+    changes = plan(
         (),
-        wanted or [translate(each.source, language) for each in DEFAULT_STAKEHOLDERS],
+        wanted or [translate(default.source, language) for default in DEFAULT_STAKEHOLDERS],
         normalize_name,
         STAKEHOLDER,
     )
-    faults += [FieldError("stakeholders", words) for words in planned.faults]
-    return [each.name for each in planned.placed]
+    faults += [FieldError("stakeholders", message) for message in changes.faults]
+    return [stakeholder.name for stakeholder in changes.placed]
 
 
-# The two windows
+# Forms
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """First the name, the rules, how many must vote, and the city where the platform tells no time zone. Then the
-    stakeholder groups, if they have a say, and a number that the menu does not have."""
+    """Build the first or the second form for creating a group.
+
+    The first asks for the name, the rules, the quorum and, if the platform reports no time zone, a city.
+    The second asks for the stakeholder groups under balanced rules, and for a quorum that the menu does not
+    offer.
+    """
     if create_on_web.is_on_web(ctx):
         return create_on_web.window(ctx, known, form)
-    picks, channel = _picks(ctx), known.get("channel", "")
-    if channel or not picks:
+    can_pick_channel, channel = _picks(ctx), known.get("channel", "")
+    if channel or not can_pick_channel:
         _must_be_free(_in_channel(ctx, channel))
     name = known.get("name", "")
-    is_city_wrong = bool(ctx.request.given.get("zone")) and not known.get("zone")
+    is_city_invalid = bool(ctx.request.given.get("zone")) and not known.get("zone")
     # The second form can correct neither the name nor the city.
-    goes_on = bool(name) and not unused_name(ctx, name) and not is_city_wrong
-    typed = ctx.request.given.get("turnout", "")
-    number = (quorum.number_field(typed),) if quorum.asks_for_number(typed) else ()
-    if goes_on and known.get("rules") is Rules.BALANCED and not known.get("stakeholders"):
-        return replace(form, title=Text("Stakeholder groups"), fields=(*_stakeholder_fields(ctx), *number))
-    # With a good number something else was refused, which only the first window can mend.
-    if goes_on and number and known.get("turnout") in (None, quorum.ANOTHER):
-        return replace(form, fields=number)
-    zone = own_zone(ctx.person, ctx.request.known)
-    fields = tuple(_filled(ctx, each) for each in form.fields if each.name != "zone" or not zone)
+    is_first_step_valid = bool(name) and not unused_name(ctx, name) and not is_city_invalid
+    raw_quorum = ctx.request.given.get("turnout", "")
+    quorum_fields = (quorum.number_field(raw_quorum),) if quorum.asks_for_number(raw_quorum) else ()
+    if is_first_step_valid and known.get("rules") is Rules.BALANCED and not known.get("stakeholders"):
+        return replace(
+            form, title=Text("Stakeholder groups"), fields=(*_stakeholder_fields(ctx), *quorum_fields)
+        )
+    # If the quorum is valid, the error is in a field of the first form.
+    if is_first_step_valid and quorum_fields and known.get("turnout") in (None, quorum.ANOTHER):
+        return replace(form, fields=quorum_fields)
+    timezone = own_zone(ctx.person, ctx.request.known)
+    fields = tuple(_filled(ctx, field) for field in form.fields if field.name != "zone" or not timezone)
     fields = (
-        *(each for each in fields if each.name != "turnout"),
-        *(number or (quorum.menu(known.get("turnout")),)),
+        *(field for field in fields if field.name != "turnout"),
+        *(quorum_fields or (quorum.menu(known.get("turnout")),)),
     )
     if ctx.request.known.picks_roles:
         fields = (
             *fields,
             FormField("stakeholders roles", Text("Who can vote?"), FieldType.ROLES, hint=_BY_ROLE),
         )
-    if picks:
+    if can_pick_channel:
         fields = (
             FormField("channel", Text("Channel"), FieldType.CHANNEL, required=True, value=channel),
             *fields,
@@ -284,7 +314,7 @@ def _filled(ctx: CommandContext[UnitOfWork], field: FormField) -> FormField:
 
 
 def name_for(where: ChannelRef, channel: str) -> str:
-    """A name for a group that meets in a channel of this name: "Wsis follow-up" in #wsis-follow-up."""
+    """Derive a group name from a channel's name, such as "Wsis follow up" from #wsis-follow-up."""
     words = channel.replace("-", " ").replace("_", " ").strip()
     return "" if where.is_private else words[:1].upper() + words[1:]
 
@@ -292,7 +322,7 @@ def name_for(where: ChannelRef, channel: str) -> str:
 def _stakeholder_fields(ctx: CommandContext[UnitOfWork]) -> tuple[FormField, ...]:
     language = negotiate_language(ctx.locale.language)
     choices = tuple(
-        Suggestion(translate(each.source, language).lower(), each) for each in OFFERED_STAKEHOLDERS
+        Suggestion(translate(name.source, language).lower(), name) for name in OFFERED_STAKEHOLDERS
     )
     return (
         FormField("stakeholders", Text("Who has a say?"), FieldType.TICKS, required=True, choices=choices),

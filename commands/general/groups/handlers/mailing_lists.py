@@ -1,5 +1,7 @@
-"""Mailing lists as channels of a group. The people on a list are asked first: a coordinator who reads it agrees with
-the code that comes there."""
+"""Adding a mailing list as a channel of a group.
+
+The list is asked for consent first. A coordinator who reads it confirms with the code that was sent there.
+"""
 
 from __future__ import annotations
 
@@ -24,21 +26,26 @@ from storage.session import UnitOfWork
 
 GOOD_FOR = timedelta(days=7)
 AGAIN = timedelta(days=90)
-"""So long the code works. If nobody uses it, nobody here can ask that list again before `AGAIN`."""
+"""How long no group can ask a list again after a request that was not confirmed."""
 
 
 def ask(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
-    """One e-mail goes to the list."""
+    """Send a mailing list one email that asks whether the group may post there.
+
+    Raises:
+        CommandError: Email is not configured, the list is in use or was asked recently, or the daily quota
+            of new addresses is used up.
+    """
     tx, address = ctx.tx, channel.channel
     if ctx.web is None or not ctx.web.mails:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
-    here = groups.find_by_channel(tx, str(channel))
-    if here is not None and here.stage is not GroupStatus.CLOSED:
-        raise CommandError(Text("{group} posts on this mailing list already.", group=here.name))
-    asked = mailing_lists.at_address(tx, address)
-    if asked is not None and ctx.now < asked.at + AGAIN:
+    owner = groups.find_by_channel(tx, str(channel))
+    if owner is not None and owner.stage is not GroupStatus.CLOSED:
+        raise CommandError(Text("{group} posts on this mailing list already.", group=owner.name))
+    request = mailing_lists.at_address(tx, address)
+    if request is not None and ctx.now < request.at + AGAIN:
         raise CommandError(
-            Text("This list was asked already. You can ask again on {day}.", day=LongDate(asked.at + AGAIN))
+            Text("This list was asked already. You can ask again on {day}.", day=LongDate(request.at + AGAIN))
         )
     if ctx.web.everybody_starts and not tx.spend_new_addresses(
         EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person.id
@@ -54,26 +61,31 @@ def ask(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
 
 
 def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:
-    """From now on the group posts there."""
+    """Add a mailing list to the group that asked for it, given the code that was sent to the list.
+
+    Raises:
+        CommandError: The code is wrong or has expired, the caller does not coordinate that group, or
+            another group uses the list.
+    """
     tx = ctx.tx
-    asked = mailing_lists.by_code(tx, command.code.strip())
-    if asked is None or ctx.now > asked.at + GOOD_FOR:
+    request = mailing_lists.by_code(tx, command.code.strip())
+    if request is None or ctx.now > request.at + GOOD_FOR:
         raise not_found(Text("This code is wrong, or older than 7 days."))
-    ctx = ctx.within(tx.context(ctx.account, ctx.request.channel, asked.group_id))
+    ctx = ctx.within(tx.context(ctx.account, ctx.request.channel, request.group_id))
     if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
-    channel = str(ChannelRef.for_email(asked.address))
-    if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, asked.address):
+    channel = str(ChannelRef.for_email(request.address))
+    if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, request.address):
         raise CommandError(Text("Another group posts on this mailing list."))
     recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)
-    mailing_lists.forget(tx, asked.address)
+    mailing_lists.forget(tx, request.address)
     facts = {"change": "added", "home": channel}
     audit.append_entry(tx, ctx.group.id, "group.home", ctx.now, by=ctx.membership.number, facts=facts)
     ctx.emit(ChannelAdded(channel))
     added = Text(
         "{added} {address}. Polls of {group} appear there, too.",
         added=Bold(Text("Added:")),
-        address=asked.address,
+        address=request.address,
         group=ctx.group.name,
     )
     return Reply.of(added)

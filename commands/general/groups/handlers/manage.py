@@ -1,4 +1,4 @@
-"""`/manage`: everything about running a group, from one menu. Where no group meets, it starts one."""
+"""The `/manage` menu, from which coordinators run a group."""
 
 from __future__ import annotations
 
@@ -18,15 +18,20 @@ from storage.groups.groups import JoinedGroup
 from storage.session import UnitOfWork
 
 _FIRST = ("member list", "group charter", "rota next", "digest now")
-"""What stands first in the menu; the rest comes in the order of the features."""
+"""The commands at the top of the menu. The others follow in the order of their features."""
 
 _MOST = 4
-"""Groups to which the channel can be added with one press."""
+"""Groups that get a button for adding the current channel."""
 _OF_ADMINISTRATORS = ("member list", "group home")
-"""To appoint a coordinator, and to free a channel."""
+"""The commands with which a workspace administrator appoints a coordinator or frees a channel."""
 
 
 def manage(ctx: CommandContext[UnitOfWork], command: Manage) -> Reply:
+    """Show the management menu, or offer to create a group in a channel that has none.
+
+    Raises:
+        CommandError: The caller is neither a coordinator nor a workspace administrator.
+    """
     group = ctx.group_or_none
     if not ctx.request.channel.is_private and (group is None or group.stage is GroupStatus.CLOSED):
         return _begin(ctx)
@@ -36,35 +41,35 @@ def manage(ctx: CommandContext[UnitOfWork], command: Manage) -> Reply:
         raise permission_denied(role_needed(ctx, Role.COORDINATOR))
     buttons = sorted(in_menu(ctx, Menu.MANAGE), key=_place)
     if not ctx.is_coordinator:
-        buttons = [each for each in buttons if each.path in _OF_ADMINISTRATORS]
+        buttons = [button for button in buttons if button.path in _OF_ADMINISTRATORS]
     return Reply(
         (Heading(Text("Manage {group}", group=group.name)), make_command_menu(Text("Choose"), buttons))
     )
 
 
 def _begin(ctx: CommandContext[UnitOfWork]) -> Reply:
-    """Starts a group in this channel. Somebody who coordinates a group can also add the channel to that group."""
-    add = [
-        make_button(Text("Add it to {group}", group=each.name), "group home", each.id, change="add")
-        for each in _coordinated(ctx)
+    """Open the form for a new group. A coordinator can instead add the channel to one of their groups."""
+    add_buttons = [
+        make_button(Text("Add it to {group}", group=group.name), "group home", group.id, change="add")
+        for group in _coordinated(ctx)
     ]
-    if not add:
+    if not add_buttons:
         raise FormRequired(Create.path)
-    start = Button(Text("Start a group"), Create.path)
-    return Reply.of(Text("No group meets in this channel."), start, *add[:_MOST])
+    create_button = Button(Text("Start a group"), Create.path)
+    return Reply.of(Text("No group meets in this channel."), create_button, *add_buttons[:_MOST])
 
 
 def _choose(ctx: CommandContext[UnitOfWork]) -> Reply:
-    """In a private message of somebody who coordinates several groups."""
-    mine = [make_button(verbatim(each.name), Manage.path, each.id) for each in _coordinated(ctx)]
-    if not mine:
+    """Ask in a direct message which of the caller's groups they want to manage."""
+    buttons = [make_button(verbatim(group.name), Manage.path, group.id) for group in _coordinated(ctx)]
+    if not buttons:
         raise no_group_error(ctx, "")
-    return Reply((Paragraph(Text("Which group do you mean?")), make_command_menu(Text("Choose"), mine)))
+    return Reply((Paragraph(Text("Which group do you mean?")), make_command_menu(Text("Choose"), buttons)))
 
 
 def _coordinated(ctx: CommandContext[UnitOfWork]) -> list[JoinedGroup]:
-    mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
-    return [each for each in mine if each.coordinates]
+    own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
+    return [group for group in own_groups if group.coordinates]
 
 
 def _place(each: Button) -> int:

@@ -1,4 +1,4 @@
-"""`/group set places:"government 25, youth 10%"`: how many members each stakeholder group can have."""
+"""Limits on the size of stakeholder groups, such as `places:"government 25, youth 10%"`."""
 
 from __future__ import annotations
 
@@ -16,37 +16,43 @@ _EACH = re.compile(r"\s*(.+?)[\s:：=]*(\d{1,5})\s*([%％٪]?)\s*")
 
 
 def read(ctx: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]) -> dict[int, str]:
-    """The limits by the id of the stakeholder group. They replace all others, and "none" is no limit at all."""
+    """Parse limits such as "government 25, youth 10%", appending the first error to `errors`.
+
+    Returns:
+        The limits ("25", "10%") by stakeholder group id. The text "none" gives no limits.
+    """
     limits: dict[int, str] = {}
     for item in () if matches_text(typed, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", typed)):
-        found = _EACH.fullmatch(item)
-        if found is None or int(found[2]) < 1 or (found[3] and int(found[2]) > 100):
+        match = _EACH.fullmatch(item)
+        if match is None or int(match[2]) < 1 or (match[3] and int(match[2]) > 100):
             example = Code(Text('places:"government 25, youth 10%"'))
-            text = Text(
+            message = Text(
                 "Write a stakeholder group and a number from 1 on, or a share: {example}", example=example
             )
-            faults.append(FieldError("places", text))
+            faults.append(FieldError("places", message))
             break
         try:
-            stakeholder = ctx.registry.entities["stakeholder"].find(ctx, found[1], False)
-        except CommandError as refusal:
-            faults.append(FieldError("places", refusal.text))
+            stakeholder = ctx.registry.entities["stakeholder"].find(ctx, match[1], False)
+        except CommandError as error:
+            faults.append(FieldError("places", error.text))
             break
-        limits[stakeholder.id] = f"{int(found[2])}{'%' if found[3] else ''}"
+        limits[stakeholder.id] = f"{int(match[2])}{'%' if match[3] else ''}"
     return limits
 
 
 def save(ctx: CommandContext[UnitOfWork], limits: Mapping[int, str]) -> None:
-    """Nobody loses a place by it."""
-    for each in groups.list_stakeholders(ctx.tx, ctx.group.id):
-        seat_limits.set_limit(ctx.tx, each.id, limits.get(each.id, ""))
+    """Replace all seat limits of the group. Current members are not affected."""
+    for stakeholder in groups.list_stakeholders(ctx.tx, ctx.group.id):
+        seat_limits.set_limit(ctx.tx, stakeholder.id, limits.get(stakeholder.id, ""))
 
 
 def in_words(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
-    limited = seat_limits.limits(ctx.tx, ctx.group.id)
-    named = (Text("{answer} {n}", answer=StakeholderName(each.name), n=each.places) for each in limited)
-    return Text("{names}", names=join_and(*named)) if limited else None
+    """Format the group's seat limits for display, or return None if it has none."""
+    limits = seat_limits.limits(ctx.tx, ctx.group.id)
+    parts = (Text("{answer} {n}", answer=StakeholderName(limit.name), n=limit.places) for limit in limits)
+    return Text("{names}", names=join_and(*parts)) if limits else None
 
 
 def as_typed(ctx: CommandContext[UnitOfWork]) -> str:
-    return ", ".join(f"{each.name} {each.places}" for each in seat_limits.limits(ctx.tx, ctx.group.id))
+    """Format the group's seat limits in the syntax that `parse_seat_limits` accepts."""
+    return ", ".join(f"{limit.name} {limit.places}" for limit in seat_limits.limits(ctx.tx, ctx.group.id))

@@ -1,4 +1,4 @@
-"""Shows and changes the settings of a group."""
+"""Showing and changing a group's settings."""
 
 from __future__ import annotations
 
@@ -38,49 +38,53 @@ from storage.session import UnitOfWork
 
 
 def refuse(faults: Sequence[FieldError]) -> None:
-    """Raises CommandError with all that does not fit, if anything."""
+    """Raise a `CommandError` that carries all the field errors, if there are any."""
     if faults:
         raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
 
 
 def unused_name(ctx: CommandContext[UnitOfWork], name: str, group_id: int | None = None) -> list[FieldError]:
-    """What is wrong with a name. A group is named by it in private conversations, so two in one space cannot share
-    one."""
-    wanted, where = normalize_name(name), ctx.request.channel
-    if not wanted:
+    """Return the errors in a group name, ignoring a clash with the group `group_id` itself.
+
+    Names are unique within a workspace, because they identify groups in direct messages.
+    """
+    normalized, origin = normalize_name(name), ctx.request.channel
+    if not normalized:
         return [FieldError("name", Text("A name needs letters or numbers."))]
     if confusable_skeleton(name) == "convenor":
         return [FieldError("name", Text("People would take this group for me. Choose another name."))]
-    here = groups.named_in(ctx.tx, str(ChannelRef(where.platform, where.space, "")), wanted)
-    if any(each.id != group_id for each in here):
-        taken = Text("There is a group called “{name}” here already. Choose another name.", name=name)
-        return [FieldError("name", taken)]
+    same_name = groups.named_in(ctx.tx, str(ChannelRef(origin.platform, origin.space, "")), normalized)
+    if any(group.id != group_id for group in same_name):
+        message = Text("There is a group called “{name}” here already. Choose another name.", name=name)
+        return [FieldError("name", message)]
     return []
 
 
-# Changing them
-
-
 def set_settings(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
-    """The page where nothing is to change. Each setting that becomes another has its entry in the record."""
+    """Change the given settings, or show the settings if none is given.
+
+    Each changed setting gets its own audit entry.
+
+    Raises:
+        CommandError: A value is invalid, or opening the group to everybody has not been confirmed.
+        NothingChanged: All given values are the current ones.
+    """
     tx, group = ctx.tx, ctx.group
-    if command.reminders:  # Scripts may still type it.
-        private = Text(
-            "Reminders to vote are private. To remind the channel, press Remind voters in Details."
-        )
+    if command.reminders:  # This parameter has no effect, but scripts may still pass it.
+        notice = Text("Reminders to vote are private. To remind the channel, press Remind voters in Details.")
         reply = set_settings(ctx, replace(command, reminders=""))
-        return replace(reply, blocks=(Paragraph(private), *reply.blocks))
+        return replace(reply, blocks=(Paragraph(notice), *reply.blocks))
     if command == Set():
         return views.settings(group, seat_limits.in_words(ctx))
     if command.part_of or command.until:
-        linked, others = _link(ctx, command), replace(command, part_of="", until=None)
+        link_reply, other_settings = _link(ctx, command), replace(command, part_of="", until=None)
         with suppress(NothingChanged):
-            if others != Set():
-                return Reply((*set_settings(ctx, others).blocks, *linked.blocks))
-        return linked
+            if other_settings != Set():
+                return Reply((*set_settings(ctx, other_settings).blocks, *link_reply.blocks))
+        return link_reply
     if command.address and command.public is None and group.public_from:
         command = replace(command, public=True)
-    faults = unused_name(ctx, command.name, group.id) if command.name else []
+    errors = unused_name(ctx, command.name, group.id) if command.name else []
     row = groups.get_row(tx, group.id)
     wanted = {
         "name": (command.name, group.name),
@@ -92,42 +96,42 @@ def set_settings(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
     }
     changes = {name: (str(new), old) for name, (new, old) in wanted.items() if new not in ("", old)}
     if "language" in changes:
-        faults += _cards_that_would_change(ctx, command.language)
-    planned = _planned(ctx, group, command.stakeholders, faults)
-    limits = _new_limits(ctx, command.places, faults)
-    address = _address(ctx, command, faults)
+        errors += _cards_that_would_change(ctx, command.language)
+    stakeholder_plan = _planned(ctx, group, command.stakeholders, errors)
+    limits = _new_limits(ctx, command.places, errors)
+    address = _address(ctx, command, errors)
     if command.joining is JoinPolicy.ROLES and not group.follows:
         example = Code("/member add @delegates")
-        faults.append(
+        errors.append(
             FieldError("joining", Text("There are no roles yet. Add one first: {example}", example=example))
         )
-    refuse(faults)
-    publishes = command.public is (group.public_from is None) or address != group.address
-    if not changes and planned is None and limits is None and not publishes:
+    refuse(errors)
+    changes_visibility = command.public is (group.public_from is None) or address != group.address
+    if not changes and stakeholder_plan is None and limits is None and not changes_visibility:
         raise NothingChanged
     if (
         changes.get("joining", ("",))[0] == JoinPolicy.EVERYBODY
         and ctx.request.source is not RequestSource.PRESS
     ):
-        everybody = make_button(
+        confirm_button = make_button(
             Text("Let everybody join"), Set.path, group.id, joining=JoinPolicy.EVERYBODY.value
         )
         text = Text("One person can join with several addresses. Use this for advice, not for decisions.")
-        raise CommandError(text, ErrorCode.INCOMPLETE, buttons=(everybody,))
+        raise CommandError(text, ErrorCode.INCOMPLETE, buttons=(confirm_button,))
     for name, (new, _) in changes.items():
         _set(ctx, name, new)
     if "zone" in changes:
         ctx.emit(GroupZoneChanged(command.zone))
     rows = [(_LABELS[name], _value(name, new)) for name, (new, _) in changes.items()]
-    if planned is not None:
-        names = _rearrange(ctx, planned)
+    if stakeholder_plan is not None:
+        names = _rearrange(ctx, stakeholder_plan)
         listed = Text("{names}", names=join_and(*names)) if names else Text("none", context="groups")
         rows.append((Text("Stakeholder groups"), listed))
     if limits is not None:
         seat_limits.save(ctx, limits)
         _entry(ctx, "places", seat_limits.as_typed(ctx))
         rows.append((Text("Places"), seat_limits.in_words(ctx) or Text("no limit")))
-    if publishes:
+    if changes_visibility:
         rows.append((Text("Public page"), _publish(ctx, address, public=bool(command.public))))
     pinned_card.refresh(ctx.tx, group.id)
     return views.changed(rows, _undo(group, changes) if len(rows) == len(changes) else ())
@@ -136,8 +140,8 @@ def set_settings(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
 def _new_limits(
     ctx: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]
 ) -> dict[int, str] | None:
-    """None where the places stay as they are."""
-    is_given = typed or ctx.request.given.get("places") == ""  # The window may have been emptied.
+    """Return the new seat limits, or None if they are unchanged."""
+    is_given = typed or ctx.request.given.get("places") == ""  # An emptied form field removes all limits.
     if not is_given or typed == seat_limits.as_typed(ctx):
         return None
     limits = seat_limits.read(ctx, typed, faults)
@@ -145,7 +149,10 @@ def _new_limits(
 
 
 def _cards_that_would_change(ctx: CommandContext[UnitOfWork], language: str) -> list[FieldError]:
-    """A card shows the translation into the group's language. Another one would be an edit that no voter hears of."""
+    """Return an error if changing the group's language would change the text of a current poll.
+
+    A card shows the translation into the group's language, so voters would not be told of that edit.
+    """
     for poll in polls.translated(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD):
         if poll.translated.keys() & {language, ctx.group.language}:
             text = Text(
@@ -157,7 +164,7 @@ def _cards_that_would_change(ctx: CommandContext[UnitOfWork], language: str) -> 
 
 
 def _link(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
-    """To a larger group. The feature `family` does it."""
+    """Apply to a parent group, or leave it, by running the command of the subgroups feature."""
     group, link = ctx.group, subgroups.upward(ctx.tx, ctx.group.id)
     leaves = normalize_name(command.part_of) in _NONE
     if link is None and (leaves or not command.part_of):
@@ -167,13 +174,13 @@ def _link(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
         )
     if link is not None and leaves:
         return ctx.invoke_button(make_button(Text("End link"), "family end", group.id, other=link.key))
-    given = {"larger": command.part_of or people.get_group(ctx.tx, link.larger_id if link else 0).key}
+    arguments = {"larger": command.part_of or people.get_group(ctx.tx, link.larger_id if link else 0).key}
     if command.until is not None:
-        given["until"] = f"{command.until:%Y-%m-%dT%H:%M}Z"
+        arguments["until"] = f"{command.until:%Y-%m-%dT%H:%M}Z"
     try:
-        return ctx.invoke_button(make_button(Text("Send request"), "family join", group.id, **given))
-    except CommandError as refusal:  # Its faults name parameters of that command.
-        raise CommandError(refusal.text, refusal.why, buttons=refusal.buttons) from refusal
+        return ctx.invoke_button(make_button(Text("Send request"), "family join", group.id, **arguments))
+    except CommandError as error:  # Drop the field errors, which name parameters of the other command.
+        raise CommandError(error.text, error.why, buttons=error.buttons) from error
 
 
 _NONE: Final = keyword_set("none, nobody, no, nothing, -")
@@ -243,40 +250,42 @@ def _entry(ctx: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> 
 
 
 def _undo(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
-    """What was can be had back with one press, unless it was empty or is too long for a button."""
+    """Return a button that restores the previous values, unless one was empty or they do not fit a payload."""
     if not changes or any(old == "" for _, old in changes.values()):
         return ()
-    back = tuple((name, old) for name, (_, old) in changes.items())
-    return make_inverse_buttons(Set.path, *group.mark, *back)
+    previous_values = tuple((name, old) for name, (_, old) in changes.items())
+    return make_inverse_buttons(Set.path, *group.mark, *previous_values)
 
 
 def _planned(
     ctx: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], faults: list[FieldError]
 ) -> Plan | None:
-    """None where the list stays as it is."""
-    standing = groups.list_stakeholders(ctx.tx, group.id)
-    is_emptied = ctx.request.given.get("stakeholders") == ""  # in the window
-    if (not wanted and not is_emptied) or list(wanted) == [each.name for each in standing if not each.closed]:
+    """Return the changes to the stakeholder groups, or None if the list is unchanged."""
+    current = groups.list_stakeholders(ctx.tx, group.id)
+    is_emptied = ctx.request.given.get("stakeholders") == ""  # The form field was cleared.
+    if (not wanted and not is_emptied) or list(wanted) == [
+        stakeholder.name for stakeholder in current if not stakeholder.closed
+    ]:
         return None
-    planned = plan(standing, wanted, normalize_name, STAKEHOLDER)
-    faults += [FieldError("stakeholders", words) for words in planned.faults]
-    return planned
+    changes = plan(current, wanted, normalize_name, STAKEHOLDER)
+    faults += [FieldError("stakeholders", message) for message in changes.faults]
+    return changes
 
 
 def _rearrange(ctx: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
-    """Returns the names of the stakeholder groups."""
+    """Store the changes to the stakeholder groups, and return their new names in order."""
     tx, group = ctx.tx, ctx.group
-    for each in planned.dropped:
-        groups.change_stakeholder(tx, each.id, each.name, len(planned.placed), closed=True)
-    for place, wanted in enumerate(planned.placed):
+    for stakeholder in planned.dropped:
+        groups.change_stakeholder(tx, stakeholder.id, stakeholder.name, len(planned.placed), closed=True)
+    for position, wanted in enumerate(planned.placed):
         if wanted.old is None:
-            groups.add_stakeholder(tx, group.id, wanted.name, place)
+            groups.add_stakeholder(tx, group.id, wanted.name, position)
         else:
-            groups.change_stakeholder(tx, wanted.old.id, wanted.name, place, closed=False)
+            groups.change_stakeholder(tx, wanted.old.id, wanted.name, position, closed=False)
         if wanted.old is not None and wanted.old.name != wanted.name:
             facts = {"from": wanted.old.name, "to": wanted.name}
             append_entry(tx, group.id, "group.renamed", ctx.now, by=ctx.membership.number, facts=facts)
-    names = [each.name for each in planned.placed]
+    names = [stakeholder.name for stakeholder in planned.placed]
     _entry(ctx, "stakeholders", [*names])
     return names
 
@@ -285,62 +294,77 @@ def _rearrange(ctx: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
 
 
 NOTICE = timedelta(hours=48)
-"""Between the decision that a group becomes public and the first thing that is."""
+"""The time between making a group public and the publication of its first item."""
 
 
 def _address(ctx: CommandContext[UnitOfWork], command: Set, faults: list[FieldError]) -> str:
-    """The one that is given, or else the one that it has. Raises FormRequired where a press has to ask for it."""
+    """Return the address for the public page: the given one, the current one, or one derived from the name.
+
+    Raises:
+        FormRequired: The request is a button click, so a form has to ask for the address.
+    """
     group = ctx.group
     if not command.public:
         return group.address
     if ctx.request.source is RequestSource.PRESS:
         raise FormRequired(Set.path, ctx.request.given)
     wanted = (command.address or group.address or address_of(group.name)).casefold()
-    taken = groups.find_by_channel(ctx.tx, _page(wanted))
-    fits = is_address(wanted) and (taken is None or taken.id == group.id)
-    if not fits and not command.address:
-        return f"group-{group.id}"  # Nobody chose one.
+    owner = groups.find_by_channel(ctx.tx, _page(wanted))
+    is_available = is_address(wanted) and (owner is None or owner.id == group.id)
+    if not is_available and not command.address:
+        return f"group-{group.id}"  # No address was given, so fall back instead of failing.
     if not is_address(wanted):
         faults.append(FieldError("address", Text("Use 2 to 40 letters, numbers and hyphens.")))
-    elif not fits:
+    elif not is_available:
         faults.append(FieldError("address", Text("Another group has this address. Choose another one.")))
     return wanted
 
 
 def _page(address: str) -> str:
-    """The channel of a group on the web. It keeps each that it ever had: old addresses lead to the new one, and nobody
-    else gets them."""
+    """Return the channel address of a group's web page.
+
+    A group keeps every page channel that it ever had, so old URLs redirect and no other group can take them.
+    """
     return str(ChannelRef.for_page(address))
 
 
 def _publish(ctx: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
-    """All channels are told, and there is time to say no."""
-    tx, group, since = ctx.tx, ctx.group, ctx.group.public_from
-    if public is (since is None):
-        since = ctx.now + NOTICE if public else None
+    """Make the group public or private, or change its address, and return the new state for display.
+
+    All channels are told of a change in visibility, and publication is delayed so that members can object.
+    """
+    tx, group, public_from = ctx.tx, ctx.group, ctx.group.public_from
+    if public is (public_from is None):
+        public_from = ctx.now + NOTICE if public else None
         _entry(ctx, "public", "yes" if public else "no")
-        groups.get_row(tx, group.id).public_from = since
+        groups.get_row(tx, group.id).public_from = public_from
         groups.update_listing(tx, group.id)
-        for home in groups.list_channel_addresses(tx, group.id):
-            outbox.enqueue_message(tx, PUBLIC, group.key, home, ctx.now)
-    if since is None:
+        for channel in groups.list_channel_addresses(tx, group.id):
+            outbox.enqueue_message(tx, PUBLIC, group.key, channel, ctx.now)
+    if public_from is None:
         return Text("none", context="public page")
     if address != group.address:
         _set(ctx, "address", address)
         groups.add_channel(tx, group.id, _page(address), ctx.now)
-    return Text("{address}, from {day}", address=address, day=ShortDay(since))
+    return Text("{address}, from {day}", address=address, day=ShortDay(public_from))
 
 
-# The windows
+# Forms
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Filled with what is. To make the group public is a window of its own."""
+    """Prefill the form with the current settings. Making the group public has a form of its own.
+
+    Raises:
+        CommandError: The public page is to be removed, which needs confirmation.
+    """
     group = ctx.group
     if known.get("public") is False and group.public_from is not None:
-        asks = Text("Remove the public page? What others have cited stays hidden, even if you publish again.")
-        remove = make_button(Text("Remove public page"), Set.path, group.id, public="no")
-        raise CommandError(asks, ErrorCode.INCOMPLETE, buttons=(remove,))
+        warning = Text(
+            "Remove the public page? What others have cited stays hidden, even if you publish again."
+        )
+        remove_button = make_button(Text("Remove public page"), Set.path, group.id, public="no")
+        raise CommandError(warning, ErrorCode.INCOMPLETE, buttons=(remove_button,))
     if known.get("public"):
         value = ctx.request.given.get("address") or group.address or address_of(group.name)
         return replace(
@@ -350,21 +374,24 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
             fields=(FormField("address", Text("Address"), required=True, value=value),),
             question=views.format_public_notice(ctx.now + NOTICE),
         )
-    stakeholders = "\n".join(each.name for each in groups.list_open_stakeholders(ctx.tx, group.id))
-    now = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(ctx)}
+    stakeholders = "\n".join(
+        stakeholder.name for stakeholder in groups.list_open_stakeholders(ctx.tx, group.id)
+    )
+    current = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(ctx)}
     fields = (
-        replace(each, value=each.value or now[each.name], required=each.name == "name")
-        if each.name in now
-        else filled(each, group.language, group.zone)
-        for each in form.fields
-        if stakeholders or each.name != "places"
+        replace(field, value=field.value or current[field.name], required=field.name == "name")
+        if field.name in current
+        else filled(field, group.language, group.zone)
+        for field in form.fields
+        if stakeholders or field.name != "places"
     )
     form = replace(form, title=Text("Settings of the group"), fields=tuple(fields))
-    if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:  # A window in a chat has no room for it.
+    # A chat form has no room for the description.
+    if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:
         return form
-    about = FormField(
+    description_field = FormField(
         "about", WHAT_FOR, FieldType.LONG, value=groups.get_row(ctx.tx, group.id).about, most=ABOUT
     )
-    asked = {each.name: each for each in form.fields}
-    first = [asked.pop(name) for name in ("name",) if name in asked]
-    return replace(form, fields=(*first, asked.pop("about", about), *asked.values()))
+    by_name = {field.name: field for field in form.fields}
+    first = [by_name.pop(name) for name in ("name",) if name in by_name]
+    return replace(form, fields=(*first, by_name.pop("about", description_field), *by_name.values()))

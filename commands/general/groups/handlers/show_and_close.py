@@ -1,4 +1,4 @@
-"""Shows groups, and closes them."""
+"""Showing, listing and closing groups."""
 
 from __future__ import annotations
 
@@ -27,62 +27,72 @@ from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
 CARDS = 50
-"""How many of the newest cards in a channel lose their buttons when the group is closed."""
+"""The number of recent cards per channel that lose their buttons when the group is closed."""
 ON_PAGE = 10
-"""Public groups in one answer, and on one page of the web."""
+"""Public groups per reply or web page."""
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    """Show a group's description, how it decides and what is open. In the browser, show its home page."""
     tx, group = ctx.tx, ctx.group
     if ctx.is_page:
         return web_pages.show(ctx)
-    about, members = (
+    description, voter_count = (
         groups.get_row(tx, group.id).about,
         voter_rolls.count_eligible_voters(tx, group.id).total(),
     )
-    rules = load_charter(charters.get_current(tx, group.id).rules)
-    decides = and_who_facilitates(views.decides(members, rules), activity.facilitators(tx, group.id))
+    charter = load_charter(charters.get_current(tx, group.id).rules)
+    method_line = and_who_facilitates(
+        views.decides(voter_count, charter), activity.facilitators(tx, group.id)
+    )
     open_polls, open_actions, open_requests = activity.of_group(tx, group.id)
-    running = phrases.activity(open_polls, open_actions, 0 if ctx.is_outside else open_requests)
-    return views.group(group, about, (decides, running), joins=ctx.membership_or_none is None)
+    activity_line = phrases.activity(open_polls, open_actions, 0 if ctx.is_outside else open_requests)
+    return views.group(group, description, (method_line, activity_line), joins=ctx.membership_or_none is None)
 
 
 def show_list(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    tx, where, skip = ctx.tx, ctx.request.channel, (command.page - 1) * ON_PAGE
-    more = ButtonRow((Button(Text("Next page"), List.path, (("page", str(command.page + 1)),)),))
+    """List the caller's groups and the workspace's public groups. In the browser, list public groups only."""
+    tx, origin, offset = ctx.tx, ctx.request.channel, (command.page - 1) * ON_PAGE
+    next_page = ButtonRow((Button(Text("Next page"), List.path, (("page", str(command.page + 1)),)),))
     if ctx.is_page:
-        shown = groups.on_web(tx, ctx.now, ON_PAGE + 1, skip)
-        entries = (
+        listed = groups.on_web(tx, ctx.now, ON_PAGE + 1, offset)
+        items = (
             ListItem(
-                each.address,
-                page_link(each.name, each.address),
-                views.unchecked(each.about),
-                each.public_from,
+                group.address,
+                page_link(group.name, group.address),
+                views.unchecked(group.about),
+                group.public_from,
             )
-            for each in shown[:ON_PAGE]
+            for group in listed[:ON_PAGE]
         )
-        return Reply((*entries, more) if len(shown) > ON_PAGE else tuple(entries))
-    mine = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
-    here = groups.public_in(tx, str(ChannelRef(where.platform, where.space, "")), ON_PAGE + 1, skip)
-    own = {each.id for each in mine}
-    blocks = views.groups(mine, [each for each in here[:ON_PAGE] if each.id not in own])
-    return Reply((*blocks, more) if len(here) > ON_PAGE else blocks)
+        return Reply((*items, next_page) if len(listed) > ON_PAGE else tuple(items))
+    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
+    public_groups = groups.public_in(
+        tx, str(ChannelRef(origin.platform, origin.space, "")), ON_PAGE + 1, offset
+    )
+    own_ids = {group.id for group in own_groups}
+    blocks = views.groups(own_groups, [group for group in public_groups[:ON_PAGE] if group.id not in own_ids])
+    return Reply((*blocks, next_page) if len(public_groups) > ON_PAGE else blocks)
 
 
 def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
-    """For good: the engine lets only commands that read pass afterwards. **Undo** after starting a group closes it,
-    too, without a question: but only until somebody else has joined."""
+    """Close a group permanently. Afterwards the engine allows only read-only commands in it.
+
+    Undoing the creation of a group also closes it, without confirmation, as long as nobody else has joined.
+    """
     tx, group = ctx.tx, ctx.group
     if ctx.is_undo and memberships.count_members(tx, group.id) > 1:
-        close_it = make_button(Text("Close group"), Close.path, group.id)
-        raise undo_expired_error(Text("Others have joined."), close_it)
+        close_button = make_button(Text("Close group"), Close.path, group.id)
+        raise undo_expired_error(Text("Others have joined."), close_button)
     may_close(ctx)
     ctx.emit(GroupClosing())
     groups.get_row(tx, group.id).stage = GroupStatus.CLOSED
     reason = {"reason": (ctx.generate_key(), command.reason)} if command.reason else {}
-    entry = append_entry(tx, group.id, "group.closed", ctx.now, by=ctx.membership.number, personal=reason)
-    for home in groups.list_channel_addresses(tx, group.id):
-        outbox.refresh_newest(tx, home, CARDS)
+    entry_number = append_entry(
+        tx, group.id, "group.closed", ctx.now, by=ctx.membership.number, personal=reason
+    )
+    for channel in groups.list_channel_addresses(tx, group.id):
+        outbox.refresh_newest(tx, channel, CARDS)
         if not ctx.is_undo:
-            outbox.enqueue_message(tx, CLOSED, f"{group.id}/{entry}", home, ctx.now)
+            outbox.enqueue_message(tx, CLOSED, f"{group.id}/{entry_number}", channel, ctx.now)
     return Reply.of(views.format_closed_notice(group))

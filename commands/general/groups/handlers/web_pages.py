@@ -1,4 +1,4 @@
-"""The page of a group on the web. It is one address for everybody: members find on top what waits for them."""
+"""A group's home page in the browser. Everybody uses one URL, and members see their pending items on top."""
 
 from __future__ import annotations
 
@@ -32,23 +32,28 @@ from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
 _FIRST = ("poll", "decision", "meeting", "action")
-"""The parts of these features stand first."""
+"""The features whose sections come first."""
 WAITING = 10
-"""Things that are shown with their buttons. The inbox has the others."""
+"""Pending items that the page shows. The others are in the inbox."""
 Row = tuple[LazyText, LazyText]
 
 
 def show(ctx: CommandContext[UnitOfWork]) -> Reply:
-    group, about = ctx.group, groups.get_row(ctx.tx, ctx.group.id).about
-    is_home = not ctx.is_public and group.stage is not GroupStatus.CLOSED
-    needs = [need for need in ctx.registry.waiting(ctx) if need.group in (group.id, None)] if is_home else []
-    waiting = [need.on_page(ctx.now) for need in needs[:WAITING]]
-    # A decision keeps its line among the results.
-    blocks, rows, links = _parts(ctx, {each.id for each in waiting if not each.id.startswith("D-")})
+    """Show a group's home page. Visitors, and everybody in a closed group, see it without pending items."""
+    group, description = ctx.group, groups.get_row(ctx.tx, ctx.group.id).about
+    is_member_view = not ctx.is_public and group.stage is not GroupStatus.CLOSED
+    pending = (
+        [item for item in ctx.registry.waiting(ctx) if item.group in (group.id, None)]
+        if is_member_view
+        else []
+    )
+    shown = [item.on_page(ctx.now) for item in pending[:WAITING]]
+    # A decision is listed among the results even if it is also pending.
+    blocks, rows, links = _parts(ctx, {item.id for item in shown if not item.id.startswith("D-")})
     facts = FieldList(tuple({**dict(_facts(ctx)), **dict(rows)}.items()))
-    beside = Heading(Text("Who we are"), PageArea.BESIDE)
-    purpose = (Paragraph(verbatim(about)),) if about else ()
-    if not is_home:
+    sidebar_heading = Heading(Text("Who we are"), PageArea.BESIDE)
+    purpose = (Paragraph(verbatim(description)),) if description else ()
+    if not is_member_view:
         top: list[Block] = [Heading(verbatim(group.name))]
         if group.stage is GroupStatus.CLOSED:
             ended = Text("This group ended on {day}. Its record stays here.", day=ShortDay(group.last_at))
@@ -59,19 +64,19 @@ def show(ctx: CommandContext[UnitOfWork]) -> Reply:
                 *purpose,
                 Footnote(views.unchecked(group.name)),
                 *blocks,
-                beside,
+                sidebar_heading,
                 facts,
                 _ways_on(ctx, links),
             )
         )
-    more = (ButtonRow((Button(Text("Open inbox"), "me"),)),) if len(needs) > WAITING else ()
+    inbox_link = (ButtonRow((Button(Text("Open inbox"), "me"),)),) if len(pending) > WAITING else ()
     return Reply(
         (
-            Heading(what_waits(len(needs))),
-            *waiting,
-            *more,
+            Heading(what_waits(len(pending))),
+            *shown,
+            *inbox_link,
             *blocks,
-            beside,
+            sidebar_heading,
             *purpose,
             facts,
             _ways_on(ctx, links),
@@ -82,40 +87,43 @@ def show(ctx: CommandContext[UnitOfWork]) -> Reply:
 def _parts(
     ctx: CommandContext[UnitOfWork], waiting: Collection[str]
 ) -> tuple[list[Block], list[Row], list[Button]]:
-    """What the features tell, and the facts or links with which their parts begin."""
+    """Return the blocks, fact rows and links that features contribute to the page.
+
+    A section's leading field list and button row are moved to the sidebar.
+    """
     features = sorted(
         ctx.registry.features,
-        key=lambda each: _FIRST.index(each.name) if each.name in _FIRST else len(_FIRST),
+        key=lambda feature: _FIRST.index(feature.name) if feature.name in _FIRST else len(_FIRST),
     )
     blocks: list[Block] = []
     rows: list[Row] = []
     links: list[Button] = []
     for render in hooks.group_page.select(hook for feature in features for hook in feature.hooks):
-        part = [*render(ctx)]
-        if part and isinstance(facts := part[0], FieldList):
+        section = [*render(ctx)]
+        if section and isinstance(facts := section[0], FieldList):
             rows += facts.rows
-            del part[0]
-        if part and isinstance(row := part[0], ButtonRow):
+            del section[0]
+        if section and isinstance(row := section[0], ButtonRow):
             links += row.buttons
-            del part[0]
-        blocks += _without(part, waiting)
+            del section[0]
+        blocks += _without(section, waiting)
     return blocks, rows, links
 
 
 def _facts(ctx: CommandContext[UnitOfWork]) -> Iterator[Row]:
     tx, group = ctx.tx, ctx.group
     voters = voter_rolls.count_eligible_voters(tx, group.id)
-    who: LazyText = Plural("{n} person", "{n} people", n=voters.total())
-    if named := sum(1 for stakeholder in voters if stakeholder):
-        who = Plural(
+    voter_summary: LazyText = Plural("{n} person", "{n} people", n=voters.total())
+    if stakeholder_count := sum(1 for stakeholder in voters if stakeholder):
+        voter_summary = Plural(
             "{people}, from {n} stakeholder group",
             "{people}, from {n} stakeholder groups",
-            n=named,
-            people=who,
+            n=stakeholder_count,
+            people=voter_summary,
         )
-    yield Text("Can vote"), who
-    rules = load_charter(charters.get_current(tx, group.id).rules)
-    yield Text("How we decide"), page_link(rules_name(rules), group.address, "rules")
+    yield Text("Can vote"), voter_summary
+    charter = load_charter(charters.get_current(tx, group.id).rules)
+    yield Text("How we decide"), page_link(rules_name(charter), group.address, "rules")
     if names := activity.facilitators(tx, group.id):
         yield Text("Facilitates now"), Text("{names}", names=join_and(*names))
 
@@ -130,8 +138,8 @@ def _ways_on(ctx: CommandContext[UnitOfWork], links: Sequence[Button]) -> Button
 
 
 def _without(blocks: Sequence[Block], waiting: Collection[str]) -> Iterator[Block]:
-    """What waits is not listed again. A heading goes with the last thing below it."""
-    left = [block for block in blocks if not (isinstance(block, ListItem) and block.id in waiting)]
-    for block, following in zip(left, (*left[1:], None), strict=False):
+    """Omit the items that are already shown as pending, and any heading that is left without content."""
+    remaining = [block for block in blocks if not (isinstance(block, ListItem) and block.id in waiting)]
+    for block, following in zip(remaining, (*remaining[1:], None), strict=False):
         if not isinstance(block, Heading) or not isinstance(following, Heading | None):
             yield block

@@ -1,4 +1,7 @@
-"""Families: a group is part of a larger one, with a mandate that may end. And which groups can find each other."""
+"""Subgroups: links between a parent group and its subgroups, whose mandates may have an end date.
+
+This feature also defines which other groups a group can find by name.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(Job(commands.MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
     entities=(
-        Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.typed),
+        Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.unique_name),
         Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
     ),
     hooks=(
@@ -38,7 +41,7 @@ feature = Feature[UnitOfWork](
         hooks.summary_items({SummarySection.SERVING: summaries.on_card}),
         hooks.group_page(summaries.on_group_page),
     ),
-    # None is a `PublicEntry`: they name a group that may be private.
+    # These entries are never public, because they name a group that may be private.
     audit={
         "family.proposed": Text("Asked to become part of a larger group"),
         "family.agreed": Text("Link between two groups agreed"),

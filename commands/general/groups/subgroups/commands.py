@@ -1,4 +1,4 @@
-"""The commands about larger groups and their parts, as people type them."""
+"""Declarations of the subgroup commands."""
 
 from dataclasses import replace
 from datetime import datetime

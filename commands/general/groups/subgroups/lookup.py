@@ -1,4 +1,4 @@
-"""Which other groups a group can find. A private one that it has nothing to do with is like one that is not there."""
+"""Finding other groups and the links to them. An unrelated private group is treated as if it did not exist."""
 
 from __future__ import annotations
 
@@ -24,55 +24,67 @@ _ADDRESS = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
 def _known(ctx: CommandContext[UnitOfWork]) -> list[OtherGroup]:
-    """The family, the caller's other groups, and groups with which there were requests."""
-    tx, own = ctx.tx, ctx.group.id
-    mine = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
+    """List related groups, the caller's other groups, and groups with which liaison requests were exchanged."""
+    tx, group_id = ctx.tx, ctx.group.id
+    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
     joined = (
-        people.get_group(tx, each.id)
-        for each in mine
-        if each.is_present and each.stage is not GroupStatus.CLOSED
+        people.get_group(tx, own_group.id)
+        for own_group in own_groups
+        if own_group.is_present and own_group.stage is not GroupStatus.CLOSED
     )
-    close = {
-        group.id: group for group in (*subgroups.list_related_groups(tx, own), *joined) if group.id != own
+    related = {
+        group.id: group
+        for group in (*subgroups.list_related_groups(tx, group_id), *joined)
+        if group.id != group_id
     }
-    partners = [group for group in liaisons.partners(tx, own) if group.id not in close]
-    every = [*close.values(), *partners]
-    names = [normalize_name(group.name) for group in every]
+    partners = [group for group in liaisons.partners(tx, group_id) if group.id not in related]
+    known = [*related.values(), *partners]
+    names = [normalize_name(group.name) for group in known]
     return [
         OtherGroup(
-            group, group.name if names.count(name) == 1 else _unique(ctx, group), group.id in close, True
+            group, group.name if names.count(name) == 1 else _unique(ctx, group), group.id in related, True
         )
-        for group, name in zip(every, names, strict=True)
+        for group, name in zip(known, names, strict=True)
     ]
 
 
 def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> OtherGroup:
-    """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
+    """Return another group by its name, its key or the address of its page.
+
+    Known groups take precedence over public ones, so nobody can divert their requests by taking their name.
+
+    Raises:
+        CommandError: No visible group matches, or several do.
+    """
     tx, name = ctx.tx, normalize_name(typed)
     page = _ADDRESS.fullmatch(typed.strip().casefold())
-    on_page = groups.find_by_channel(tx, str(ChannelRef.for_page(page[1]))) if page else None
+    page_owner = groups.find_by_channel(tx, str(ChannelRef.for_page(page[1]))) if page else None
     known = _known(ctx) if ctx.membership_or_none else []
-    found = [each for each in known if name == normalize_name(each.group.name) or typed == each.group.key]
-    if not found:
-        named = {group.id: group for group in (*groups.called(tx, typed), *([on_page] if on_page else []))}
-        by_id = {each.group.id: each for each in known}
-        found = [
+    matches = [
+        other for other in known if name == normalize_name(other.group.name) or typed == other.group.key
+    ]
+    if not matches:
+        candidates = {
+            group.id: group for group in (*groups.called(tx, typed), *([page_owner] if page_owner else []))
+        }
+        by_id = {other.group.id: other for other in known}
+        matches = [
             by_id.get(group.id) or OtherGroup(group, _unique(ctx, group), False, False)
-            for group in named.values()
+            for group in candidates.values()
             if group.id != ctx.group.id and _is_public(ctx, group)
         ]
-    if len(found) > 1:
-        which = join_or(*(Code(each.typed) for each in found[:5]))
-        text = Text("Several groups are called “{name}”. Write {which}.", name=typed, which=which)
-        raise CommandError(text, ErrorCode.MALFORMED)
-    if found:
-        return found[0]
+    if len(matches) > 1:
+        alternatives = join_or(*(Code(other.typed) for other in matches[:5]))
+        message = Text("Several groups are called “{name}”. Write {which}.", name=typed, which=alternatives)
+        raise CommandError(message, ErrorCode.MALFORMED)
+    if matches:
+        return matches[0]
     if name == normalize_name(ctx.group.name):
         raise not_found(Text("This is your own group. Name another one."))
-    text = Text(
+    message = Text(
         "I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed
     )
-    raise not_found(text)
+    raise not_found(message)
 
 
 def _unique(ctx: CommandContext[UnitOfWork], group: Group) -> str:
@@ -86,9 +98,10 @@ def _is_public(ctx: CommandContext[UnitOfWork], group: Group) -> bool:
 def suggest_groups(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
+    """Suggest the known groups whose name matches the text."""
     known = _known(ctx) if ctx.membership_or_none else []
-    matches = filter_matches(known, typed, suits, lambda each: each.group.name)
-    return [Suggestion(each.typed, verbatim(each.group.name)) for each in matches[:SUGGESTED]]
+    matches = filter_matches(known, typed, suits, lambda other: other.group.name)
+    return [Suggestion(other.typed, verbatim(other.group.name)) for other in matches[:SUGGESTED]]
 
 
 def _links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
@@ -96,28 +109,33 @@ def _links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
 
 
 def find_link(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ParentLink:
-    """By the name of the other group. Buttons and timers have its key."""
+    """Return a link by the other group's name, or by its key for buttons and jobs.
+
+    Raises:
+        CommandError: No link matches, or several do.
+    """
     if ctx.request.actor is SystemActor.CLOCK:
-        part_id, larger_id = map(int, typed.split("/"))
-        found = [*filter(None, [subgroups.between(ctx.tx, part_id, larger_id)])]
+        subgroup_id, parent_id = map(int, typed.split("/"))
+        matches = [*filter(None, [subgroups.between(ctx.tx, subgroup_id, parent_id)])]
     else:
-        own = ctx.group.id
-        found = [
-            each
-            for each in _links(ctx)
-            if typed == each.key or normalize_name(typed) == normalize_name(each.name_for(own))
+        group_id = ctx.group.id
+        matches = [
+            link
+            for link in _links(ctx)
+            if typed == link.key or normalize_name(typed) == normalize_name(link.name_for(group_id))
         ]
-    if len(found) > 1:
+    if len(matches) > 1:
         raise not_found(
             Text("Several groups have this name. Use the buttons in {list}.", list=Code("/family"))
         )
-    if not found:
+    if not matches:
         raise not_found(Text("There is no link with this group. To see all: {list}", list=Code("/family")))
-    return found[0]
+    return matches[0]
 
 
 def suggest_links(
     ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    matches = filter_matches(_links(ctx), typed, suits, lambda each: each.name_for(ctx.group.id))
-    return [Suggestion(each.key, verbatim(each.name_for(ctx.group.id))) for each in matches[:SUGGESTED]]
+    """Suggest the links whose other group's name matches the text."""
+    matches = filter_matches(_links(ctx), typed, suits, lambda link: link.name_for(ctx.group.id))
+    return [Suggestion(link.key, verbatim(link.name_for(ctx.group.id))) for link in matches[:SUGGESTED]]

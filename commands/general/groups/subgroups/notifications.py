@@ -1,4 +1,4 @@
-"""Module."""
+"""Inbox items about links between groups."""
 
 from __future__ import annotations
 
@@ -25,30 +25,34 @@ NEWS_PERIOD = timedelta(days=4)
 
 
 def notify_group(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
-    for seat in memberships.list_coordinators(ctx.tx, group_id):
-        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
+    """Wake the notification planner of each coordinator of a group."""
+    for coordinator in memberships.list_coordinators(ctx.tx, group_id):
+        delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For coordinators: what to agree to, mandates that end, and what the other group changed lately."""
-    tx, at = ctx.tx, ctx.now
+    """Yield a coordinator's inbox items: applications, ending mandates and recent changes by the other group."""
+    tx, now = ctx.tx, ctx.now
     for group in groups.list_for_person(tx, ctx.person.id or 0):
-        for link in subgroups.of_group(tx, group.id, at - NEWS_PERIOD) if group.coordinates else ():
-            is_larger, until = (
+        for link in subgroups.of_group(tx, group.id, now - NEWS_PERIOD) if group.coordinates else ():
+            is_parent, until = (
                 link.larger_id == group.id,
                 link.until if link.state == ParentLinkStatus.AGREED else None,
             )
-            decides = is_larger and (
+            needs_decision = is_parent and (
                 link.state == ParentLinkStatus.PROPOSED
-                or (until is not None and until - MANDATE_WARNING <= at)
+                or (until is not None and until - MANDATE_WARNING <= now)
             )
-            is_news = link.changed_by != group.id and link.changed_at > at - NEWS_PERIOD
-            if decides or is_news or (until is not None and until <= at < until + NEWS_PERIOD):
+            is_news = link.changed_by != group.id and link.changed_at > now - NEWS_PERIOD
+            if needs_decision or is_news or (until is not None and until <= now < until + NEWS_PERIOD):
                 text = with_group_name(
-                    groups.get_other_group_name(tx, ctx.group_or_none, group.id), views.stands(link, at)
+                    groups.get_other_group_name(tx, ctx.group_or_none, group.id), views.stands(link, now)
                 )
-                show = make_button(Text("Details"), Show.path, group.id)
-                buttons = views.buttons(link, group.id) if decides else (show,)
+                details_button = make_button(Text("Details"), Show.path, group.id)
+                buttons = views.buttons(link, group.id) if needs_decision else (details_button,)
                 yield InboxItem(
-                    text, buttons, key=link.key if is_larger else f"{link.key} {group.id}", page=show
+                    text,
+                    buttons,
+                    key=link.key if is_parent else f"{link.key} {group.id}",
+                    page=details_button,
                 )

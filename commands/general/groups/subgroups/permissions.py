@@ -1,4 +1,4 @@
-"""Module."""
+"""Permission checks for links between groups."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from storage.session import UnitOfWork
 
 
 def may_agree(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
+    """Check that the link is not approved yet and that the current group is the parent."""
     if link.state == ParentLinkStatus.AGREED:
         raise CommandError(views.stands(link, ctx.now))
     if link.larger_id != ctx.group.id:
@@ -18,6 +19,7 @@ def may_agree(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
 
 
 def may_extend(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
+    """Check that the current group is the parent and that the link is approved."""
     if link.larger_id != ctx.group.id:
         raise permission_denied(
             Text("Only {group} can change the mandate. Send it a request.", group=link.larger)

@@ -1,4 +1,4 @@
-"""Module."""
+"""Lines about related groups for the group page and the pinned card."""
 
 from __future__ import annotations
 
@@ -17,22 +17,25 @@ from storage.session import UnitOfWork
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """The public learns nothing of a private group: neither its name nor its reasons."""
-    tx, own, lines = ctx.tx, ctx.group.id, list[LazyText]()
-    for link in subgroups.of_group(tx, own, ctx.now):
-        other = people.get_group(tx, link.other(own))
+    """Render the approved links to the parent group and subgroups for the group page.
+
+    Non-members see neither the name of a private group nor the reasons that it gave.
+    """
+    tx, group_id, lines = ctx.tx, ctx.group.id, list[LazyText]()
+    for link in subgroups.of_group(tx, group_id, ctx.now):
+        other = people.get_group(tx, link.other(group_id))
         is_public = other.was_public(ctx.now)
         if link.state != ParentLinkStatus.AGREED or (ctx.is_outside and not is_public):
             continue
-        leads = page_link(other.name, other.address)
-        name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
-        since = people.get_group(tx, link.larger_id).public_from
-        with_reason = not ctx.is_outside or (since is not None and since <= link.changed_at)
-        lines.append(views.stands(link, ctx.now, with_reason=with_reason, **name))
+        other_link = page_link(other.name, other.address)
+        linked_name = {"parent" if group_id == link.group_id else "subgroup": other_link} if is_public else {}
+        public_from = people.get_group(tx, link.larger_id).public_from
+        with_reason = not ctx.is_outside or (public_from is not None and public_from <= link.changed_at)
+        lines.append(views.stands(link, ctx.now, with_reason=with_reason, **linked_name))
     return (Heading(Text("Larger group and parts")), *map(Paragraph, lines)) if lines else ()
 
 
 def on_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the top of a part's pinned card."""
+    """Yield the line about the parent group for the top of a subgroup's pinned card."""
     if link := subgroups.find_parent_link(context.tx, context.group.id):
         yield SummaryItem(link.changed_at, views.stands(link, context.now, with_reason=False))

@@ -1,4 +1,4 @@
-"""What the link between a larger group and its part looks like, from either end."""
+"""Rendering of the link between a parent group and a subgroup."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ def _and(first: LazyText, second: LazyText | None) -> LazyText:
 
 
 def mandate(link: ParentLink, at: datetime) -> LazyText | None:
+    """Return a sentence about the end of the mandate, or None if it has no end date."""
     if link.until is None:
         return None
     day = ShortDay(link.until, link.zone)
@@ -33,7 +34,10 @@ def stands(
     part: LazyText | None = None,
     larger: LazyText | None = None,
 ) -> LazyText:
-    """The same sentences for both groups. `part`, `larger`: their names as links."""
+    """Describe the status and mandate of a link, in the same words for both groups.
+
+    `subgroup` and `parent` replace the groups' plain names, for example by hyperlinks.
+    """
     part, larger = part or verbatim(link.part), larger or verbatim(link.larger)
     match ParentLinkStatus(link.state):
         case ParentLinkStatus.PROPOSED:
@@ -50,22 +54,22 @@ def stands(
 
 
 def version(link: ParentLink) -> str:
-    """Of a proposal: the larger group agrees to the date that it has read."""
+    """Return a marker of the proposed end date, so that the parent approves only the date that it has read."""
     return f"{link.until:%Y%m%d%H%M}" if link.until else "open"
 
 
 def buttons(link: ParentLink, group_id: int) -> tuple[Button, ...]:
-    """For a coordinator of one of the two."""
-    is_larger, is_proposed = group_id == link.larger_id, link.state == ParentLinkStatus.PROPOSED
+    """Return the buttons that a coordinator of the group `group_id` gets for a link."""
+    is_parent, is_proposed = group_id == link.larger_id, link.state == ParentLinkStatus.PROPOSED
     if link.state == ParentLinkStatus.ENDED:
         return ()
-    end = Text("End link") if not is_proposed else Text("No") if is_larger else Text("Withdraw")
-    ends = blocks.make_button(end, "family end", group_id, other=link.key)
-    if not is_larger:
-        return (ends,)
+    end_label = Text("End link") if not is_proposed else Text("No") if is_parent else Text("Withdraw")
+    end_button = blocks.make_button(end_label, "family end", group_id, other=link.key)
+    if not is_parent:
+        return (end_button,)
     if is_proposed:
-        agree = blocks.make_button(
+        approve_button = blocks.make_button(
             Text("Agree"), "family accept", group_id, part=link.key, seen=version(link)
         )
-        return agree, ends
-    return blocks.make_button(Text("Extend mandate"), "family extend", group_id, part=link.key), ends
+        return approve_button, end_button
+    return blocks.make_button(Text("Extend mandate"), "family extend", group_id, part=link.key), end_button

@@ -1,4 +1,4 @@
-"""Asking coordinators about paused recipients, and resuming them. storage/integrations/recipients.py decides what is paused."""
+"""Listing outside recipients and resuming them. `storage.integrations.recipients` decides which are paused."""
 
 from __future__ import annotations
 

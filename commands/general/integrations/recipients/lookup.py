@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding, naming and suggesting outside recipients."""
 
 from __future__ import annotations
 
@@ -24,11 +24,13 @@ def make_id(recipient: Recipient) -> str:
 
 
 def get_recipient_name(tx: UnitOfWork, recipient: Recipient) -> str:
+    """Return a recipient's host or address, or the name of the group that receives reports."""
     group = groups.by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
     return group.name if group else recipient.name
 
 
 def describe_recipient(tx: UnitOfWork, recipient: Recipient) -> LazyText:
+    """Return a label with the recipient's kind and name."""
     name = get_recipient_name(tx, recipient)
     match RecipientKind(recipient.kind):
         case RecipientKind.WEBHOOK:
@@ -40,7 +42,11 @@ def describe_recipient(tx: UnitOfWork, recipient: Recipient) -> LazyText:
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
-    """Return the recipient with this id or name. Among equal names, a paused one is meant."""
+    """Return the recipient with this id or name, preferring a paused one among equal names.
+
+    Raises:
+        CommandError: No recipient matches, or several do.
+    """
     named = [
         recipient
         for recipient in recipients.list_of_group(ctx.tx, ctx.group.id)

@@ -1,4 +1,4 @@
-"""Module."""
+"""Asking coordinators whether paused recipients should be resumed."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from storage.session import UnitOfWork
 
 
 def explain_pause(tx: UnitOfWork, group_id: int, recipient: Recipient) -> LazyText:
+    """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
     label = describe_recipient(tx, recipient)
     if recipient.owner_number == recipients.NO_OWNER:
         return Text(

@@ -1,4 +1,4 @@
-"""Tokens: by one, another tool acts for a person at `POST /api/commands`."""
+"""API tokens, with which other tools act for a person at `POST /api/commands`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The commands about tokens, as people type them."""
+"""Declarations of the API token commands."""
 
 from typing import Annotated, Final
 

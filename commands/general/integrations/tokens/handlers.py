@@ -1,4 +1,4 @@
-"""People make, list and revoke their tokens. They concern no group, so no record tells of them."""
+"""Creating, listing and revoking API tokens. Tokens belong to no group, so no audit log mentions them."""
 
 from __future__ import annotations
 
@@ -19,20 +19,21 @@ from storage.integrations.tokens import Token, TokenScope
 from storage.session import UnitOfWork
 
 MOST: Final = 10
-"""Of one person."""
+"""The number of tokens that one person can have."""
 PREFIX: Final = "convenor_"
-"""Scanners find a token by it that somebody has published by mistake."""
+"""Lets secret scanners recognise a token that was published by mistake."""
 
 
 def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+    """Create an API token for the caller and show its secret once. Their expired tokens are deleted."""
     for expired in (token for token in list_own_tokens(ctx) if token.expires_at <= ctx.now):
         tokens.remove(ctx.tx, expired.key)
-    own = list_own_tokens(ctx)
+    own_tokens = list_own_tokens(ctx)
     if ctx.person.id is None:
         raise CommandError(Text("Join a group first."))
-    if len(own) >= MOST:
-        raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own)))
-    if any(normalize_name(each.name) == normalize_name(command.name) for each in own):
+    if len(own_tokens) >= MOST:
+        raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own_tokens)))
+    if any(normalize_name(token.name) == normalize_name(command.name) for token in own_tokens):
         raise invalid_argument("name", Text("You already have a token with this name. Choose another name."))
     secret = PREFIX + ctx.generate_key()
     expires_at = ctx.now + timedelta(days=command.days)
@@ -40,50 +41,51 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         ctx.tx, ctx.generate_key(), ctx.account, command.name, secret, command.scope_, ctx.now, expires_at
     )
     if command.scope_ is TokenScope.WRITE:
-        power = Text(
+        warning = Text(
             "Anyone who has it can vote and write in your name until {day}.", day=LongDate(expires_at)
         )
     else:
-        power = Text(
+        warning = Text(
             "Anyone who has it can read your groups until {day}. It cannot make changes.",
             day=LongDate(expires_at),
         )
     blocks: list[Block] = [
         Heading(Text("Token for {name}", name=command.name)),
         Quote(Text("{line}", line=Code(secret)), copied=True),
-        Paragraph(Text("Copy it now: it is shown only once. {power}", power=power)),
+        Paragraph(Text("Copy it now: it is shown only once. {power}", power=warning)),
     ]
     if ctx.web is not None:
         address = Code(f"{ctx.web.url}/api/commands")
         blocks.append(Paragraph(Text("The tool sends its commands to {address}.", address=address)))
-    again = Text("You were given the token already. If you lost it, revoke it and make a new one.")
-    return Reply(tuple(blocks), instead=(Paragraph(again),))
+    already_shown = Text("You were given the token already. If you lost it, revoke it and make a new one.")
+    return Reply(tuple(blocks), instead=(Paragraph(already_shown),))
 
 
 def list_tokens(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    own, title = list_own_tokens(ctx), Heading(Text("Tokens for other tools"))
-    new = ButtonRow((Button(Text("New token"), Add.path),))
-    if not own:
+    """List the caller's API tokens, each with its scope, expiry and last use."""
+    own_tokens, title = list_own_tokens(ctx), Heading(Text("Tokens for other tools"))
+    add_button = ButtonRow((Button(Text("New token"), Add.path),))
+    if not own_tokens:
         return Reply(
-            (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), new)
+            (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), add_button)
         )
-    made = FieldList(tuple((verbatim(each.name), _describe(each, ctx.now)) for each in own))
-    options = tuple(SelectOption(verbatim(each.name), each.key) for each in own)
-    return Reply((title, made, new, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
+    fields = FieldList(tuple((verbatim(token.name), _describe(token, ctx.now)) for token in own_tokens))
+    options = tuple(SelectOption(verbatim(token.name), token.key) for token in own_tokens)
+    return Reply((title, fields, add_button, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
 
 
 def _describe(token: Token, now: datetime) -> Text:
     day = LongDate(token.expires_at)
     expiry = Text("Expires {day}.", day=day) if now < token.expires_at else Text("Expired {day}.", day=day)
-    use = (
+    last_use = (
         Text("Last used {when}.", when=RelativeTime(token.last_used_at))
         if token.last_used_at
         else Text("Never used.")
     )
-    return Text("{scope}. {expiry} {use}", scope=SCOPE_LABELS[token.scope], expiry=expiry, use=use)
+    return Text("{scope}. {expiry} {use}", scope=SCOPE_LABELS[token.scope], expiry=expiry, use=last_use)
 
 
 def revoke(ctx: CommandContext[UnitOfWork], command: Revoke) -> Reply:
-    """It has no Undo: a token may be revoked because somebody else has it."""
+    """Delete an API token. There is no undo, because the token may have been stolen."""
     tokens.remove(ctx.tx, command.token.key)
     return Reply(render_ended(Text("Revoked:"), verbatim(command.token.name)))

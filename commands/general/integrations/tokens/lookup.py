@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding and suggesting the caller's API tokens."""
 
 from __future__ import annotations
 
@@ -18,16 +18,23 @@ from storage.session import UnitOfWork
 
 
 def list_own_tokens(ctx: CommandContext[UnitOfWork]) -> list[Token]:
+    """List the caller's API tokens, including expired ones."""
     return [] if ctx.person.id is None else tokens.of_person(ctx.tx, ctx.person.id)
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
-    for each in list_own_tokens(ctx):
-        if each.key == typed if is_key else normalize_name(each.name) == normalize_name(typed):
-            return each
+    """Return the caller's token with this name, or with this key if `is_key` is true.
+
+    Raises:
+        CommandError: The caller has no such token.
+    """
+    for token in list_own_tokens(ctx):
+        if token.key == typed if is_key else normalize_name(token.name) == normalize_name(typed):
+            return token
     raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    found = filter_matches(list_own_tokens(ctx), typed, suits, lambda each: each.name)
-    return [Suggestion(each.name, verbatim(each.name)) for each in found]
+    """Suggest the caller's tokens whose names match the text."""
+    matches = filter_matches(list_own_tokens(ctx), typed, suits, lambda token: token.name)
+    return [Suggestion(token.name, verbatim(token.name)) for token in matches]

@@ -1,4 +1,4 @@
-"""Webhooks: other tools hear when a decision falls, changes or is carried out."""
+"""Outgoing webhooks, which tell other tools when a decision is made, changed or implemented."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ feature = Feature[UnitOfWork](
         Job(webhooks.COMPARE, None, jobs.enqueue_decision_events),
         Job(commands.CHECK_JOB, None, jobs.check_webhook),
     ),
-    entities=(Lookup(commands.WEBHOOK, lookup.find, lookup.suggest, lambda each: str(each.number)),),
+    entities=(Lookup(commands.WEBHOOK, lookup.find, lookup.suggest, lambda webhook: str(webhook.number)),),
     messages=(
         MessageType(notifications.ADDED, notifications.added_post),
         MessageType(notifications.EVENT, notifications.event),

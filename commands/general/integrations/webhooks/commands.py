@@ -1,4 +1,4 @@
-"""The commands about webhooks, as people type them."""
+"""Declarations of the webhook commands."""
 
 from typing import Annotated, Final
 
@@ -50,6 +50,8 @@ class Add(Command):
 
 
 class OfWebhook(Command):
+    """Base class of the commands with which a coordinator acts on one webhook."""
+
     permission = Permission.COORDINATOR
 
     webhook: Annotated[Webhook, _WHICH]

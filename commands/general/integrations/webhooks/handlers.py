@@ -1,4 +1,4 @@
-"""Coordinators add and remove receivers, and all members can see them. Of a URL only the host is ever shown."""
+"""Adding, listing, testing and removing webhooks. Only the host of a webhook's URL is ever shown."""
 
 from __future__ import annotations
 
@@ -39,13 +39,14 @@ from storage.integrations.webhooks import Webhook
 from storage.session import UnitOfWork
 
 MOST: Final = 5
-"""Receivers of one group."""
+"""The number of webhooks that one group can have."""
 TRIED: Final = "webhook.tried"
 TRIES_A_DAY: Final = 30
 _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 
 def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+    """Add a webhook, announce it in the group's channels, and show its signing secret once."""
     tx, group, web = ctx.tx, ctx.group, ctx.web
     if web is None or not web.keeps_secrets:
         text = Text("Webhooks need a web address and a secret key. Ask the person who runs this server.")
@@ -54,7 +55,7 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     others = webhooks.of_group(tx, group.id)
     if len(others) >= MOST:
         raise CommandError(Text("This group has {n} webhooks. Remove one first.", n=len(others)))
-    if any(web.secret(tx, each.key).partition(" ")[0] == command.url for each in others):
+    if any(web.secret(tx, other.key).partition(" ")[0] == command.url for other in others):
         raise CommandError(Text("Decisions are already sent to this address."))
     number = short_ids.next_number(tx, group.id, "webhook")
     webhook = Webhook(
@@ -72,18 +73,24 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     tx.add(webhook)
     web.keep_secret(tx, webhook.key, f"{command.url} {secret}")
     audit.append_entry(tx, group.id, "webhook.added", ctx.now, by=ctx.membership.number, facts={"host": host})
-    for home in groups.list_channel_addresses(tx, group.id):
-        outbox.enqueue_message(tx, ADDED, webhook.key, home, ctx.now)
+    for channel in groups.list_channel_addresses(tx, group.id):
+        outbox.enqueue_message(tx, ADDED, webhook.key, channel, ctx.now)
     added = Paragraph(format_added_notice(webhook))
-    once = Paragraph(
+    warning = Paragraph(
         Text("With this secret, the receiver checks signatures. Copy it now: I show it only once.")
     )
-    shown = Quote(Text("{line}", line=Code(secret)), copied=True)
-    return Reply((added, once, shown, ButtonRow(make_webhook_buttons(webhook, Test))), instead=(added,))
+    secret_block = Quote(Text("{line}", line=Code(secret)), copied=True)
+    return Reply(
+        (added, warning, secret_block, ButtonRow(make_webhook_buttons(webhook, Test))), instead=(added,)
+    )
 
 
 def _host(url: str, allowed: Networks) -> str:
-    """Raises CommandError where it is known already that no webhook can go there. A name is checked when it is called."""
+    """Return the host of a webhook URL. Host names are resolved and checked later, on each delivery.
+
+    Raises:
+        CommandError: The URL is malformed, or its scheme or IP address is not allowed.
+    """
     scheme = host = ""
     with suppress(ValueError):
         parts = urlsplit(url)
@@ -93,7 +100,7 @@ def _host(url: str, allowed: Networks) -> str:
         raise CommandError(
             Text("Write an address that starts with {secure}.", secure=Code("https://")), ErrorCode.MALFORMED
         )
-    with suppress(ValueError):  # It is a name.
+    with suppress(ValueError):  # The host is a name, not an IP address.
         address = "127.0.0.1" if host.rstrip(".") == "localhost" else host
         if not may_reach(address, allowed, is_encrypted=scheme == "https"):
             text = Text("Webhooks cannot go to this address. The person who runs this server can allow it.")
@@ -102,6 +109,7 @@ def _host(url: str, allowed: Networks) -> str:
 
 
 def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
+    """Delete a webhook with its secret and its undelivered events."""
     host = command.webhook.host
     webhooks.remove(ctx.tx, command.webhook)
     vault.forget(ctx.tx, command.webhook.key)
@@ -112,15 +120,18 @@ def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
 
 
 def send_test(ctx: CommandContext[UnitOfWork], command: Test) -> Reply:
+    """Queue a test event for a webhook, replacing earlier tests that failed."""
     webhook, tx = command.webhook, ctx.tx
     _note_try(ctx, webhook)
     webhooks.forget_failed(tx, webhook.address, notifications.TEST)
     outbox.enqueue_message(tx, notifications.TEST, format_timestamp(ctx.now), webhook.address, ctx.now)
-    tx.posts.pop()  # The list tells what became of it. The words about channels would not fit.
+    # Suppress the delivery note, which is worded for channels. The list shows the outcome.
+    tx.posts.pop()
     return render_queued(webhook)
 
 
 def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
+    """Retry a webhook's undelivered events now."""
     webhook = command.webhook
     if not webhooks.backlog(ctx.tx, webhook.address).waiting:
         raise CommandError(Text("Nothing waits to be sent."))
@@ -131,19 +142,24 @@ def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
 
 
 def _note_try(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
-    """Raises CommandError after many in a day, also for coordinators: nobody floods a stranger's server by way of us."""
-    tx, seat = ctx.tx, ctx.membership
+    """Log a manual delivery. The daily limit stops even coordinators from flooding a stranger's server.
+
+    Raises:
+        CommandError: The webhook is paused, or the caller has reached the limit.
+    """
+    tx, membership = ctx.tx, ctx.membership
     if recipients.is_paused(tx, ctx.group, webhook.key, ctx.now):
         raise CommandError(_PAUSED, buttons=(make_details_button(webhook),))
-    if tx.done(ctx.group.id, seat, (TRIED,), get_quota_start(ctx), ctx.now)[0] >= TRIES_A_DAY:
+    if tx.done(ctx.group.id, membership, (TRIED,), get_quota_start(ctx), ctx.now)[0] >= TRIES_A_DAY:
         raise CommandError(Text("You have tried {n} times today. Go on tomorrow.", n=TRIES_A_DAY))
-    audit.append_entry(tx, ctx.group.id, TRIED, ctx.now, by=seat.number, facts={"host": webhook.host})
+    audit.append_entry(tx, ctx.group.id, TRIED, ctx.now, by=membership.number, facts={"host": webhook.host})
 
 
 def list_webhooks(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+    """List the group's webhooks with their delivery status, and with buttons for coordinators."""
     blocks: list[Block] = [Heading(Text("Webhooks"))]
-    every = webhooks.of_group(ctx.tx, ctx.group.id)
-    for webhook in every:
+    group_webhooks = webhooks.of_group(ctx.tx, ctx.group.id)
+    for webhook in group_webhooks:
         backlog = webhooks.backlog(ctx.tx, webhook.address)
         is_paused = recipients.is_paused(ctx.tx, ctx.group, webhook.key, ctx.now)
         state = _PAUSED if is_paused else format_backlog(backlog)
@@ -154,7 +170,7 @@ def list_webhooks(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
             blocks.append(
                 ButtonRow(make_webhook_buttons(webhook, Resend if backlog.waiting else Test, Remove))
             )
-    if not every:
+    if not group_webhooks:
         blocks.append(Paragraph(Text("No other tool hears of this group's decisions.")))
     if ctx.is_coordinator:
         blocks.append(ButtonRow((make_button(Text("Add webhook"), Add.path, ctx.group.id),)))

@@ -25,36 +25,36 @@ from storage.session import UnitOfWork
 
 
 def enqueue_decision_events(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Enqueue an event for each webhook that has not heard the current state of a decision.
+    """Enqueue an event for each webhook that has not been sent the current state of a decision.
 
     Args:
         ctx: The job's context.
         subject: The group's id and the decision's short id, such as `3/D-1`.
     """
-    group_id, _, short = subject.partition("/")
+    group_id, _, short_id = subject.partition("/")
     tx, group = ctx.tx, people.get_group(ctx.tx, int(group_id))
     people.lock_group(tx, group.id)
-    now = find_public_summary(ctx.registry, tx, group, short, ctx.now)
-    if now is None:  # Other parts wait for their outcome.
+    summary = find_public_summary(ctx.registry, tx, group, short_id, ctx.now)
+    if summary is None:  # Other items of the multipart poll have no outcome yet.
         return
-    digest = sha256(json.dumps(serialize_decision(now, group)).encode()).hexdigest()
+    digest = sha256(json.dumps(serialize_decision(summary, group)).encode()).hexdigest()
     for webhook in webhooks.of_group(tx, group.id):
-        before = webhooks.heard(tx, webhook.key, short)
-        is_new = before is None and now.entry.at >= webhook.since
-        is_public = group.was_public(now.asked_at)
-        if before.digest == digest if before else not (is_new or is_public):
+        sent = webhooks.heard(tx, webhook.key, short_id)
+        is_new = sent is None and summary.entry.at >= webhook.since
+        is_public = group.was_public(summary.asked_at)
+        if sent.digest == digest if sent else not (is_new or is_public):
             continue
-        is_carried_out = now.is_done and not (before and before.is_done)
-        kind = MADE if is_new else CARRIED_OUT if is_carried_out else CHANGED
-        webhooks.hear(tx, webhook.key, short, digest, is_done=now.is_done)
+        is_implemented = summary.is_done and not (sent and sent.is_done)
+        kind = MADE if is_new else CARRIED_OUT if is_implemented else CHANGED
+        webhooks.hear(tx, webhook.key, short_id, digest, is_done=summary.is_done)
         outbox.enqueue_message(
-            tx, EVENT, f"{kind} {short} {format_timestamp(ctx.now)}", webhook.address, ctx.now
+            tx, EVENT, f"{kind} {short_id} {format_timestamp(ctx.now)}", webhook.address, ctx.now
         )
         check_later(ctx, webhook)
 
 
 def check_webhook(ctx: CommandContext[UnitOfWork], key: str) -> None:
-    """Tell the coordinators if a webhook keeps failing, or check again later while events wait for it."""
+    """Notify the coordinators if a webhook keeps failing, or check again later while events are undelivered."""
     webhook = webhooks.by_key(ctx.tx, key)
     if webhook is None:
         return

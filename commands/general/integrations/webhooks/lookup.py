@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding and suggesting a group's webhooks."""
 
 from __future__ import annotations
 
@@ -20,21 +20,29 @@ from storage.session import UnitOfWork
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Webhook:
+    """Return the webhook with this host, URL or number, or with this key if `is_key` is true.
+
+    Raises:
+        CommandError: No webhook matches, or several do.
+    """
     host = (urlsplit(typed).hostname or "") if is_public_url(typed) else typed.casefold().rstrip(".")
-    every = webhooks.of_group(ctx.tx, ctx.group.id)
-    found = [
-        each for each in every if (each.key == typed if is_key else host in (each.host, str(each.number)))
+    group_webhooks = webhooks.of_group(ctx.tx, ctx.group.id)
+    matches = [
+        webhook
+        for webhook in group_webhooks
+        if (webhook.key == typed if is_key else host in (webhook.host, str(webhook.number)))
     ]
-    if len(found) != 1:
-        look = make_button(Text("Webhooks"), List.path, ctx.group.id)
-        raise not_found(Text("Which webhook do you mean? Write its number."), look)
-    return found[0]
+    if len(matches) != 1:
+        list_button = make_button(Text("Webhooks"), List.path, ctx.group.id)
+        raise not_found(Text("Which webhook do you mean? Write its number."), list_button)
+    return matches[0]
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    every = webhooks.of_group(ctx.tx, ctx.group.id)
+    """Suggest the group's webhooks whose host contains the text."""
+    group_webhooks = webhooks.of_group(ctx.tx, ctx.group.id)
     return [
-        Suggestion(str(each.number), format_webhook_name(each))
-        for each in every
-        if typed.casefold() in each.host
+        Suggestion(str(webhook.number), format_webhook_name(webhook))
+        for webhook in group_webhooks
+        if typed.casefold() in webhook.host
     ]

@@ -1,4 +1,4 @@
-"""Module."""
+"""Texts and buttons for webhooks."""
 
 from __future__ import annotations
 
@@ -10,25 +10,30 @@ from storage.integrations.webhooks import Backlog, Webhook
 
 
 def format_added_notice(webhook: Webhook) -> Text:
+    """Return the sentence that says where decisions are now sent."""
     return Text(
         "From now on, decisions are sent to {host}. It hears no single vote.", host=Code(webhook.host)
     )
 
 
 def render_queued(webhook: Webhook) -> Reply:
-    look = make_button(Text("Did it arrive?"), List.path, webhook.group_id)
-    return Reply.of(Text("It is on its way to {channel}.", channel=Code(webhook.host)), look)
+    """Render the reply that a delivery is queued, with a button to check whether it arrived."""
+    list_button = make_button(Text("Did it arrive?"), List.path, webhook.group_id)
+    return Reply.of(Text("It is on its way to {channel}.", channel=Code(webhook.host)), list_button)
 
 
 def make_details_button(webhook: Webhook) -> Button:
+    """Make the button that lists the outside recipients, where a paused webhook can be resumed."""
     return make_button(Text("Details"), "recipient list", webhook.group_id)
 
 
 def format_webhook_name(webhook: Webhook) -> LazyText:
+    """Return a webhook's number and host."""
     return Text("{number}. {label}", number=webhook.number, label=webhook.host)
 
 
 def format_backlog(backlog: Backlog) -> LazyText:
+    """Describe how many events are undelivered, and whether delivery is still being retried."""
     if not backlog.waiting:
         return Text("Nothing waits to be sent.")
     waiting = Plural("{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.waiting)
@@ -38,6 +43,8 @@ def format_backlog(backlog: Backlog) -> LazyText:
 
 
 def make_webhook_buttons(webhook: Webhook, *commands: type[Test | Resend | Remove]) -> tuple[Button, ...]:
+    """Make one button for each of the given commands, acting on this webhook."""
     return tuple(
-        make_button(each.title, each.path, webhook.group_id, webhook=webhook.key) for each in commands
+        make_button(command.title, command.path, webhook.group_id, webhook=webhook.key)
+        for command in commands
     )

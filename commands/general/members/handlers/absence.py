@@ -1,4 +1,4 @@
-"""`/away`: members say when they are away, and take it back."""
+"""Recording, changing and ending absences."""
 
 from __future__ import annotations
 
@@ -30,22 +30,27 @@ from storage.session import UnitOfWork
 
 LONGEST = timedelta(days=366)
 MOST = 20
-"""Absences that one seat can have ahead."""
+"""The number of current and future absences that one member can have."""
 OTHERS = 3
-"""Buttons that say the same to other groups."""
+"""The number of buttons that repeat a change in the caller's other groups."""
 
 
 def away(ctx: CommandContext[UnitOfWork], command: Away) -> Reply:
+    """Add an absence, shorten one, or with `back` remove a time span from a member's absences.
+
+    Outside a group it applies to all of the caller's groups. Only a coordinator can do it for somebody else.
+    """
     if ctx.group_or_none is None:
-        return _in_all_groups(ctx, lambda there: away(there, command))
-    seat = get_member(ctx, command.who)
-    own = seat.id == ctx.membership.id
-    if not own and not ctx.is_coordinator:
+        return _in_all_groups(ctx, lambda group_ctx: away(group_ctx, command))
+    member = get_member(ctx, command.who)
+    is_own = member.id == ctx.membership.id
+    if not is_own and not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can say this for others."))
-    if not own:  # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
-        offices.require_not_involved(ctx, seat)
-    zone = ctx.locale.zone
-    since = command.since or start_of_day(ctx.now, zone)
+    # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
+    if not is_own:
+        offices.require_not_involved(ctx, member)
+    timezone = ctx.locale.zone
+    since = command.since or start_of_day(ctx.now, timezone)
     span = since, command.until
     if span[1] <= ctx.now:
         raise invalid_argument(
@@ -57,28 +62,30 @@ def away(ctx: CommandContext[UnitOfWork], command: Away) -> Reply:
         )
     if span[1] - span[0] > LONGEST:
         raise invalid_argument("until", Text("That is longer than a year. Become an observer meanwhile."))
-    before = memberships.away(ctx.tx, seat.id, ctx.now)
-    after = _changed(before, command, span, ctx.now, zone)
+    before = memberships.away(ctx.tx, member.id, ctx.now)
+    after = _changed(before, command, span, ctx.now, timezone)
     if after == before:
         if command.back:
             raise CommandError(Text("You are here in that time."))
-        return replace(views.away(before, "" if own else seat.name, ctx.now, ()), why=ErrorCode.CONFLICT)
+        return replace(views.away(before, "" if is_own else member.name, ctx.now, ()), why=ErrorCode.CONFLICT)
     if len(after) > MOST:
         raise CommandError(Text("I can keep {most} absences at most.", most=MOST))
-    memberships.set_away(ctx.tx, seat.id, ctx.now, after)
+    memberships.set_away(ctx.tx, member.id, ctx.now, after)
     personal = {"since": span[0].isoformat(), "until": span[1].isoformat()}
-    log_member_event(ctx, "member.away", seat.number, {"state": "here" if command.back else "away"}, personal)
-    besides = ctx.emit(MembersChanged((seat.number,)))
-    name, buttons = "" if own else seat.name, _undo(ctx, seat, before, after, own)
-    if own:
+    log_member_event(
+        ctx, "member.away", member.number, {"state": "here" if command.back else "away"}, personal
+    )
+    consequences = ctx.emit(MembersChanged((member.number,)))
+    name, buttons = "" if is_own else member.name, _undo(ctx, member, before, after, is_own)
+    if is_own:
         buttons += tuple(islice(_for_other_groups(ctx, span, back=command.back), OTHERS))
-    return views.away(after, name, ctx.now, besides, *buttons)
+    return views.away(after, name, ctx.now, consequences, *buttons)
 
 
 def back(ctx: CommandContext[UnitOfWork], command: Back) -> Reply:
-    """Ends the present absence, or else takes back the next one."""
+    """End the caller's current absence, or else cancel their next one."""
     if ctx.group_or_none is None:
-        return _in_all_groups(ctx, lambda there: back(there, command))
+        return _in_all_groups(ctx, lambda group_ctx: back(group_ctx, command))
     spans = memberships.away(ctx.tx, ctx.membership.id, ctx.now)
     if not spans:
         raise CommandError(Text("You are here already."))
@@ -89,43 +96,53 @@ def back(ctx: CommandContext[UnitOfWork], command: Back) -> Reply:
 def _in_all_groups(
     ctx: CommandContext[UnitOfWork], say: Callable[[CommandContext[UnitOfWork]], Reply]
 ) -> Reply:
-    """In a private message it holds everywhere. **Undo** is there where one button can take it back everywhere."""
-    refused = no_group_error(ctx, "")
+    """Run a handler in each of the caller's groups and merge the replies.
+
+    Undo is offered if the same button reverses the change in all of them.
+    """
+    last_error = no_group_error(ctx, "")
     blocks: dict[Block, None] = {}
-    steps: set[Button | None] = set()
-    for there in groups.contexts_of(ctx.tx, ctx.account, ctx.person.id):
+    undo_buttons: set[Button | None] = set()
+    for group_context in groups.contexts_of(ctx.tx, ctx.account, ctx.person.id):
         try:
-            reply = say(replace(ctx.within(there), locale=ctx.locale))  # By one clock.
-        except CommandError as refusal:
-            refused = refusal
+            # Use the same time zone in every group.
+            reply = say(replace(ctx.within(group_context), locale=ctx.locale))
+        except CommandError as error:
+            last_error = error
             continue
         blocks |= dict.fromkeys(block for block in reply.blocks if not isinstance(block, ButtonRow))
-        steps.add(_everywhere(reply.blocks))
+        undo_buttons.add(_everywhere(reply.blocks))
     if not blocks:
-        raise refused
-    step = steps.pop() if len(steps) == 1 else None
-    return Reply((*blocks, ButtonRow((step,))) if step else tuple(blocks))
+        raise last_error
+    undo = undo_buttons.pop() if len(undo_buttons) == 1 else None
+    return Reply((*blocks, ButtonRow((undo,))) if undo else tuple(blocks))
 
 
 def _everywhere(blocks: Sequence[Block]) -> Button | None:
-    """**Undo** without its group."""
+    """Return the Undo button among the blocks, without its group parameter."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
-    step = next((each for each in buttons if (UNDO, "yes") in each.values), None)
-    return step and replace(step, values=tuple(value for value in step.values if value[0] != GROUP))
+    undo = next((candidate for candidate in buttons if (UNDO, "yes") in candidate.values), None)
+    return undo and replace(undo, values=tuple(value for value in undo.values if value[0] != GROUP))
 
 
 def present_absence(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """`/away` shows how long one is away, with the way back. The button **Change** opens the window."""
+    """Show the caller's absences when the command has no arguments.
+
+    Returns:
+        None, so that the form opens, if there are no absences or a button was clicked.
+    """
     if (
         ctx.request.source is not RequestSource.PRESS
         and ctx.group_or_none is None
         and ctx.request.channel.is_private
     ):
-        mine = groups.contexts_of(ctx.tx, ctx.account, ctx.person.id)
-        replies = [reply for there in mine if (reply := present_absence(ctx.within(there)))]
-        said = dict.fromkeys(block for reply in replies for block in reply.blocks[:-1])
-        ways = Button(Text("I am back"), Back.path), Button(Text("Change"), Away.path)
-        return Reply((*said, ButtonRow(ways))) if said else None
+        group_contexts = groups.contexts_of(ctx.tx, ctx.account, ctx.person.id)
+        replies = [
+            reply for group_context in group_contexts if (reply := present_absence(ctx.within(group_context)))
+        ]
+        blocks = dict.fromkeys(block for reply in replies for block in reply.blocks[:-1])
+        private_buttons = Button(Text("I am back"), Back.path), Button(Text("Change"), Away.path)
+        return Reply((*blocks, ButtonRow(private_buttons))) if blocks else None
     if (
         ctx.request.source is RequestSource.PRESS
         or ctx.group_or_none is None
@@ -142,27 +159,27 @@ def present_absence(ctx: CommandContext[UnitOfWork]) -> Reply | None:
 
 
 def _changed(before: list[Span], command: Away, span: Span, at: datetime, zone: str) -> list[Span]:
-    """The absences after the command. An end within a longer absence, also within one ahead, is the new end of it."""
+    """Return the absences after the command. An end date within a current or future absence shortens that absence."""
     if command.back:
         return without(before, taken_back(span, zone))
     since, until = span
-    longer = next((one for one in before if one[0] <= until < one[1]), None)
+    longer = next((absence for absence in before if absence[0] <= until < absence[1]), None)
     if longer is not None and (command.since is None or max(since, at) == max(longer[0], at)):
         return without(before, (until, longer[1]))
     return united(before, span)
 
 
 def _for_other_groups(ctx: CommandContext[UnitOfWork], span: Span, *, back: bool) -> Iterator[Button]:
-    """People are seldom away from one group alone, or back in one alone."""
+    """Yield buttons that repeat a change in the caller's other groups, since an absence seldom concerns just one."""
     assert ctx.person.id is not None, "who has a seat"
     values = {"since": _typed(span[0]), "until": _typed(span[1])} | ({"back": "yes"} if back else {})
-    for mine in groups.list_for_person(ctx.tx, ctx.person.id):
-        seat = memberships.find_latest(ctx.tx, mine.id, ctx.person.id)
-        known = memberships.away(ctx.tx, seat.id, ctx.now) if seat else []
-        after = without(known, taken_back(span, ctx.locale.zone)) if back else united(known, span)
-        is_other = mine.id != ctx.group.id and mine.stage is not GroupStatus.CLOSED and mine.is_present
-        if is_other and after != known:
-            yield make_button(Text("Also in {group}", group=mine.name), Away.path, mine.id, **values)
+    for group in groups.list_for_person(ctx.tx, ctx.person.id):
+        member = memberships.find_latest(ctx.tx, group.id, ctx.person.id)
+        before = memberships.away(ctx.tx, member.id, ctx.now) if member else []
+        after = without(before, taken_back(span, ctx.locale.zone)) if back else united(before, span)
+        is_other = group.id != ctx.group.id and group.stage is not GroupStatus.CLOSED and group.is_present
+        if is_other and after != before:
+            yield make_button(Text("Also in {group}", group=group.name), Away.path, group.id, **values)
 
 
 def _typed(moment: datetime) -> str:
@@ -172,14 +189,14 @@ def _typed(moment: datetime) -> str:
 def _undo(
     ctx: CommandContext[UnitOfWork], seat: Member, before: list[Span], after: list[Span], own: bool
 ) -> tuple[Button, ...]:
-    """Takes out the time that was added, or adds what was taken out. One button can do that for one span."""
-    added, taken = _only_in(after, before), _only_in(before, after)
-    if len(added) + len(taken) != 1:
+    """Return the button that reverses the change, or nothing if more than one span was added or removed."""
+    added, removed = _only_in(after, before), _only_in(before, after)
+    if len(added) + len(removed) != 1:
         return ()
-    since, until = map(_typed, (*added, *taken)[0])
-    mark = ctx.group.mark if own else seat.mark
+    since, until = map(_typed, (*added, *removed)[0])
+    payload = ctx.group.mark if own else seat.mark
     return make_inverse_buttons(
-        Away.path, *mark, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
+        Away.path, *payload, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
     )
 
 

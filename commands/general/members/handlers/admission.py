@@ -1,6 +1,7 @@
-"""Doors of a group. One has a guard, or it has a coordinator: a workspace guards its channels, nobody guards the web.
+"""Approving requests to join a group, or to change one's stakeholder group or role.
 
-No seat opens by a name that somebody has. It opens by its own account, or a coordinator gives it.
+A name alone never gives access to a listed membership. It takes the invited account, or a coordinator's
+confirmation.
 """
 
 from __future__ import annotations
@@ -35,31 +36,35 @@ from storage.session import UnitOfWork
 
 
 def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmMember) -> Reply:
-    """Somebody who waits, or who has the name of somebody on the list, or what a member asks for."""
-    seat = get_member(ctx, command.who)
+    """Approve or decline a request to join or to change, or confirm that a member is their listed namesake."""
+    member = get_member(ctx, command.who)
     if command.seat:
-        return _give_seat(ctx, seat)
-    if seat.pending:
-        return _decline(ctx, seat) if command.decline else _let_in(ctx, seat)
-    if seat.is_present and seat.is_new(ctx.now) and not (command.decline or seat.asked_role):
-        return _let_in(ctx, seat)  # A coordinator knows them: they are no new member any more.
-    if seat.namesake and command.decline:
-        memberships.get_row(ctx.tx, seat.id).namesake = 0
-        return views.somebody_else(seat.name)
-    if not seat.asked_role:
-        raise CommandError(member_views.is_member(seat))
-    offered = [None, *(each.id for each in groups.list_open_stakeholders(ctx.tx, ctx.group.id))]
-    if seat.asked_id not in offered and not command.decline:
-        gone = seat.asked_stakeholder
-        raise CommandError(Text("The stakeholder group “{name}” no longer exists.", name=gone))
-    if not command.decline and seat.asked_role != Role.OBSERVER:
+        return _give_seat(ctx, member)
+    if member.pending:
+        return _decline(ctx, member) if command.decline else _let_in(ctx, member)
+    if member.is_present and member.is_new(ctx.now) and not (command.decline or member.asked_role):
+        # A coordinator vouches for them, so they no longer count as a new member.
+        return _let_in(ctx, member)
+    if member.namesake and command.decline:
+        memberships.get_row(ctx.tx, member.id).namesake = 0
+        return views.somebody_else(member.name)
+    if not member.asked_role:
+        raise CommandError(member_views.is_member(member))
+    open_ids = [
+        None,
+        *(stakeholder.id for stakeholder in groups.list_open_stakeholders(ctx.tx, ctx.group.id)),
+    ]
+    if member.asked_id not in open_ids and not command.decline:
+        closed_name = member.asked_stakeholder
+        raise CommandError(Text("The stakeholder group “{name}” no longer exists.", name=closed_name))
+    if not command.decline and member.asked_role != Role.OBSERVER:
         seat_limits.must_have_room(
-            ctx.tx, ctx.group.id, ctx.now + terms_of_office.SOON, [(seat, seat.asked_id)]
+            ctx.tx, ctx.group.id, ctx.now + terms_of_office.SOON, [(member, member.asked_id)]
         )
-    changes.answer(ctx, seat, agreed=not command.decline)
-    ctx.emit(MembersChanged((seat.number,)))
-    delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
-    return member_views.answered(memberships.find_member(ctx.tx, seat.id) or seat)
+    changes.answer(ctx, member, agreed=not command.decline)
+    ctx.emit(MembersChanged((member.number,)))
+    delivery_log.wake(ctx.tx, member.person_id, ctx.now)
+    return member_views.answered(memberships.find_member(ctx.tx, member.id) or member)
 
 
 def _let_in(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
@@ -67,13 +72,14 @@ def _let_in(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
     changes.confirm(ctx, seat, JoinMethod.LET_IN)
     ctx.emit(MembersChanged((seat.number,)))
     joining.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
-    delivery_log.wake(ctx.tx, seat.person_id, ctx.now, urgent=True)  # They wait.
+    # They are waiting for the answer.
+    delivery_log.wake(ctx.tx, seat.person_id, ctx.now, urgent=True)
     return views.let_in(seat)
 
 
 def _must_have_room(ctx: CommandContext[UnitOfWork], coming: Iterable[Member]) -> None:
     changes.require_free_seats(
-        ctx, ((seat, MembershipRequest(None, seat.role, votes=seat.votes)) for seat in coming)
+        ctx, ((member, MembershipRequest(None, member.role, votes=member.votes)) for member in coming)
     )
 
 
@@ -84,13 +90,16 @@ def _decline(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
 
 
 def _give_seat(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
-    """They are who was expected: the seat on the list is theirs, with its role and stakeholder group. What they did
-    since they joined goes along."""
+    """Give a member the listed membership that has their name, with its role and stakeholder group.
+
+    What they have done since joining is transferred to it.
+    """
     listed = listed_as(ctx, seat)
     if listed is None:
         raise CommandError(Text("Nobody on your list is called {name}.", name=seat.name))
     offices.require_can_remove(ctx, seat)
-    offices.require_not_party(ctx, seat)  # Also the caller's own: a vote knows them by this membership.
+    # This applies to the caller too, because a vote identifies them by this membership.
+    offices.require_not_party(ctx, seat)
     memberships.end_membership(ctx.tx, seat.id, ctx.now)
     changes.claim_seat(ctx, listed, seat.person_id, seat.number)
     ctx.emit(MembershipClaimed(seat.number, listed.number))
@@ -102,25 +111,29 @@ def _give_seat(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
 
 
 def admit_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    """Return the form unchanged, after checking that the group has a chat channel."""
     must_have_chat(ctx)
     return form
 
 
 def admit(ctx: CommandContext[UnitOfWork], command: Admit) -> Reply:
-    """All at once, so nobody has looked at each of them: they are new members. Who came by the web, or was removed
-    before, waits on."""
+    """Approve all requests to join from a chat, and lift the daily join limit for a day.
+
+    Nobody was reviewed individually, so they all count as new members. People who came from the web or were
+    removed before still need approval.
+    """
     must_have_chat(ctx)
-    waiting = [seat for seat in memberships.waiting(ctx.tx, ctx.group.id) if seat.pending]
-    coming = [seat for seat in waiting if _is_guarded(ctx, seat)]
-    _must_have_room(ctx, coming)
-    for seat in coming:
-        changes.confirm(ctx, seat, JoinMethod.JOINED)
-        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
+    pending = [member for member in memberships.waiting(ctx.tx, ctx.group.id) if member.pending]
+    newcomers = [member for member in pending if _is_guarded(ctx, member)]
+    _must_have_room(ctx, newcomers)
+    for member in newcomers:
+        changes.confirm(ctx, member, JoinMethod.JOINED)
+        delivery_log.wake(ctx.tx, member.person_id, ctx.now)
     groups.get_row(ctx.tx, ctx.group.id).crowd_until = ctx.now + DAY
-    ctx.emit(MembersChanged(tuple(seat.number for seat in coming)))
-    for seat in coming:
-        joining.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
-    return views.admitted([seat.name for seat in coming], len(waiting) - len(coming))
+    ctx.emit(MembersChanged(tuple(member.number for member in newcomers)))
+    for member in newcomers:
+        joining.let_in(ctx, linking.list_accounts(ctx.tx, member.person_id))
+    return views.admitted([member.name for member in newcomers], len(pending) - len(newcomers))
 
 
 def _is_guarded(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
@@ -132,15 +145,19 @@ def _is_guarded(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
 
 
 def waiting(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """`/member confirm` alone: addresses are for coordinators."""
+    """List the requests that await review when the command has no arguments.
+
+    Returns:
+        None unless the caller may approve members, because the list contains email addresses.
+    """
     if ctx.group_or_none is None or not can_use(ctx, get_signature(ConfirmMember)):
         return None
-    here = [*list_review_items(ctx, memberships.waiting(ctx.tx, ctx.group.id))]
-    return views.listed(here) if here else Reply.of(Text("Nobody wants to join now."))
+    items = [*list_review_items(ctx, memberships.waiting(ctx.tx, ctx.group.id))]
+    return views.listed(items) if items else Reply.of(Text("Nobody wants to join now."))
 
 
 def same_names(ctx: CommandContext[UnitOfWork], numbers: Iterable[int]) -> tuple[Block, ...]:
-    """For the coordinator who adds people: whether some of them are those who have these names on the list."""
+    """Render questions that ask a coordinator whether newly added members are their listed namesakes."""
     added = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in islice(numbers, SHOWN))
-    asked = list_review_items(ctx, [seat for seat in added if seat is not None and seat.namesake])
-    return tuple(block for need in asked for block in (Paragraph(need.text), ButtonRow(need.buttons)))
+    items = list_review_items(ctx, [member for member in added if member is not None and member.namesake])
+    return tuple(block for item in items for block in (Paragraph(item.text), ButtonRow(item.buttons)))

@@ -1,4 +1,4 @@
-"""Substitutes: an observer agrees to vote for a member who is away or steps aside."""
+"""Alternates: observers who agree to vote for a member who is away or has recused themselves."""
 
 from __future__ import annotations
 
@@ -17,26 +17,31 @@ from storage.session import UnitOfWork
 
 
 def alternate(ctx: CommandContext[UnitOfWork], command: Alternate) -> Reply:
-    other, mine = get_member(ctx, command.who), get_member(ctx, None)
-    if other.id == mine.id:
+    """Ask somebody to be the caller's alternate, answer such a request, or end the arrangement."""
+    other, caller = get_member(ctx, command.who), get_member(ctx, None)
+    if other.id == caller.id:
         raise invalid_argument("who", Text("That is you. Name somebody else."))
     match command.change:
         case AlternateChange.ASK:
-            return _ask(ctx, mine, other)
+            return _ask(ctx, caller, other)
         case AlternateChange.END:
-            return _end(ctx, mine, other)
+            return _end(ctx, caller, other)
         case AlternateChange.ACCEPT | AlternateChange.DECLINE:
-            return _answer(ctx, mine, other, accepted=command.change is AlternateChange.ACCEPT)
+            return _answer(ctx, caller, other, accepted=command.change is AlternateChange.ACCEPT)
 
 
 def _ask(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
     tx = ctx.tx
-    if (asks := alternates.of(tx, other.id)) and asks.alternate_id == mine.id and not asks.accepted_at:
+    if (
+        (reverse_request := alternates.of(tx, other.id))
+        and reverse_request.alternate_id == mine.id
+        and not reverse_request.accepted_at
+    ):
         raise CommandError(Text("{name} has asked you that. Answer first.", name=other.name))
     if mine.role is Role.OBSERVER:
         raise CommandError(Text("You watch, so you have no vote."))
-    if (why := _unfit(mine, other)) is not None:
-        raise invalid_argument("who", why)
+    if (reason := _unfit(mine, other)) is not None:
+        raise invalid_argument("who", reason)
     earlier = alternates.of(tx, mine.id)
     if earlier is not None and not earlier.stale:
         if earlier.accepted_at is None:
@@ -44,11 +49,11 @@ def _ask(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
                 Text("You asked {name}, who has not answered yet.", name=earlier.alternate_name)
             )
         raise CommandError(Text("{name} is your substitute already.", name=earlier.alternate_name))
-    if elsewhere := alternates.standing_in(tx, other.id):
+    if represented := alternates.standing_in(tx, other.id):
         text = Text(
             "{name} is the substitute of {other} already. Ask somebody else.",
             name=other.name,
-            other=elsewhere.name,
+            other=represented.name,
         )
         raise invalid_argument("who", text)
     if earlier is not None:
@@ -60,7 +65,7 @@ def _ask(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
 
 
 def _unfit(holder: Member, other: Member) -> Text | None:
-    """Why somebody could not vote for the other."""
+    """Return why `other` cannot be the member's alternate, or None if they can."""
     name = other.name
     if other.expected or not other.is_present:
         return Text("{name} has not joined yet. Ask somebody else.", name=name)
@@ -81,16 +86,16 @@ def _answer(ctx: CommandContext[UnitOfWork], mine: Member, other: Member, *, acc
         alternates.end(ctx.tx, request, ctx.now)
         log_member_event(ctx, "member.alternate_declined", other.number, {"alternate": mine.number})
         return Reply.of(Text("{name} is told.", name=other.name))
-    # What was right when they were asked may have changed since.
+    # Their eligibility may have changed since they were asked.
     if mine.role is not Role.OBSERVER:
         raise CommandError(Text("You have a vote of your own now. Nobody votes twice."))
     if mine.stakeholder_id != other.stakeholder_id:
         raise CommandError(
             Text("You and {name} represent different stakeholder groups now.", name=other.name)
         )
-    if elsewhere := alternates.standing_in(ctx.tx, mine.id):
+    if represented := alternates.standing_in(ctx.tx, mine.id):
         raise CommandError(
-            Text("You are the substitute of {name} already, and nobody votes for two.", name=elsewhere.name)
+            Text("You are the substitute of {name} already, and nobody votes for two.", name=represented.name)
         )
     alternates.accept(ctx.tx, request, ctx.now)
     log_member_event(ctx, "member.alternate_accepted", other.number, {"alternate": mine.number})
@@ -98,14 +103,14 @@ def _answer(ctx: CommandContext[UnitOfWork], mine: Member, other: Member, *, acc
 
 
 def _end(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
-    """Either of the two ends it."""
-    for holder, instead in ((mine, other), (other, mine)):
-        current = alternates.of(ctx.tx, holder.id)
-        if current is None or current.alternate_id != instead.id:
+    """End the arrangement between two people, whichever of them is the alternate."""
+    for member, stand_in in ((mine, other), (other, mine)):
+        current = alternates.of(ctx.tx, member.id)
+        if current is None or current.alternate_id != stand_in.id:
             continue
         alternates.end(ctx.tx, current, ctx.now)
-        log_member_event(ctx, "member.alternate_ended", holder.number, {"alternate": instead.number})
-        if holder is mine:
+        log_member_event(ctx, "member.alternate_ended", member.number, {"alternate": stand_in.number})
+        if member is mine:
             return Reply.of(Text("{name} is no longer your substitute.", name=other.name))
         return Reply.of(Text("You are no longer the substitute of {name}.", name=other.name))
     raise not_found(Text("{name} is not your substitute, nor are you theirs.", name=other.name))

@@ -1,4 +1,4 @@
-"""Changes to a membership: each stores what is new, and writes an entry into the record."""
+"""Changes to memberships that several handlers share. Each is saved together with its audit entry."""
 
 from __future__ import annotations
 
@@ -34,8 +34,10 @@ def log_member_event(
     facts: Mapping[str, AuditValue] | None = None,
     personal: Mapping[str, str] | None = None,
 ) -> int:
-    """An entry about a participant. It is by the person who asks. If they have no seat yet, they are the
-    participant. Returns its number."""
+    """Append an audit entry about a participant, and return its number.
+
+    The actor is the caller, or the participant if the caller has no membership yet.
+    """
     return append_entry(
         ctx.tx,
         ctx.group.id,
@@ -60,20 +62,26 @@ def add_membership(
     via: str = "",
     invitation: InvitationStatus = InvitationStatus.NONE,
 ) -> int:
-    """A new seat for somebody who has none; `before` is the one that they had. `via`: the user group that they are in,
-    where that is why they get it. Returns their number."""
+    """Create a membership for a person who has no current one, and return their participant number.
+
+    `previous` is their earlier membership, whose number they keep. `user_group_name` is the user group
+    through which they are added, for the audit log.
+
+    Raises:
+        CommandError: The caller may not appoint anyone to the role.
+    """
     offices.require_can_appoint(ctx, wish.role, before)
     number = before.number if before else memberships.next_number(ctx.tx, ctx.group.id)
-    stakeholder, by = wish.stakeholder, ctx.membership_or_none
-    if before is not None and before.removed and by is not None:
+    stakeholder, caller = wish.stakeholder, ctx.membership_or_none
+    if before is not None and before.removed and caller is not None:
         memberships.take_back(ctx.tx, ctx.group.id, number)
     moved_at = moved_at or (before.moved_at if before else None)
-    described = {"region": wish.region, "affiliation": wish.affiliation}
-    arrival = JoinMethod.INVITED if invitation else _arrival(ctx, person_id)
-    # Coordinators say whether somebody is who has that name on their list.
-    namesake = 0 if arrival is JoinMethod.INVITED else memberships.namesake(ctx.tx, ctx.group.id, name)
+    details = {"region": wish.region, "affiliation": wish.affiliation}
+    join_method = JoinMethod.INVITED if invitation else _arrival(ctx, person_id)
+    # A coordinator will confirm whether this is the person who is listed under the same name.
+    namesake = 0 if join_method is JoinMethod.INVITED else memberships.namesake(ctx.tx, ctx.group.id, name)
     base_role = Role.OBSERVER if wish.role is Role.OBSERVER else Role.MEMBER
-    seat_id = memberships.add_membership(
+    membership_id = memberships.add_membership(
         ctx.tx,
         ctx.group.id,
         person_id,
@@ -82,17 +90,17 @@ def add_membership(
         base_role,
         ctx.now,
         stakeholder_id=stakeholder.id if stakeholder else None,
-        added_by=by.number if by else 0,
+        added_by=caller.number if caller else 0,
         pending=pending,
         held_by=wish.held_by,
         moved_at=moved_at,
-        arrival=arrival,
+        arrival=join_method,
         namesake=namesake,
         invitation=invitation,
         region=wish.region,
         affiliation=wish.affiliation,
     )
-    if arrival is JoinMethod.INVITED:
+    if join_method is JoinMethod.INVITED:
         memberships.note_namesakes(ctx.tx, ctx.group.id, name, number, ctx.now)
     facts: dict[str, AuditValue] = {
         "stakeholder": stakeholder.name if stakeholder else "",
@@ -102,23 +110,25 @@ def add_membership(
     facts |= {} if wish.votes else {"votes": "no"}
     facts |= {"user_group": via} if via else {}
     log_member_event(
-        ctx, "member.added" if by else "member.joined", number, facts, {"name": name, **described}
+        ctx, "member.added" if caller else "member.joined", number, facts, {"name": name, **details}
     )
-    wanted = Office(wish.role, wish.until, wish.votes)
-    if wanted != Office(base_role) and (seat := memberships.find_member(ctx.tx, seat_id)):
-        offices.change_office(ctx, seat, wanted)
+    office = Office(wish.role, wish.until, wish.votes)
+    if office != Office(base_role) and (member := memberships.find_member(ctx.tx, membership_id)):
+        offices.change_office(ctx, member, office)
     return number
 
 
 def _arrival(ctx: CommandContext[UnitOfWork], person_id: int) -> JoinMethod:
-    """How somebody comes in who gets a new seat now."""
     if ctx.membership_or_none is not None:
         return JoinMethod.ADDED if linking.list_accounts(ctx.tx, person_id) else JoinMethod.INVITED
     return JoinMethod.FOUNDER if ctx.group.stage is GroupStatus.FORMING else JoinMethod.JOINED
 
 
 def claim_seat(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int, was: int = 0) -> None:
-    """Somebody who was expected is here: the seat is theirs. `was`: their number, where they had joined before."""
+    """Give a listed membership to the person who has arrived for it.
+
+    `former_participant` is the number under which they had already joined, or 0.
+    """
     reassign(ctx, seat, person_id)
     memberships.come(ctx.tx, seat, ctx.now)
     log_member_event(ctx, "member.came", seat.number, {"was": was} if was else {})
@@ -130,14 +140,15 @@ def reassign(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int) -> N
     The previous person is erased if they were in no other group.
 
     Raises:
-        CommandError: See `offices.require_can_hand_over`.
+        CommandError: The membership is protected against reassignment.
     """
     tx = ctx.tx
     offices.require_can_hand_over(ctx, seat, person_id)
     delegations.revoke(tx, seat.person_id, ctx.now)
     secret_ballots.set_final(tx, seat.group_id, seat.id)
     ballots.mark_inherited(tx, seat.group_id, seat.number)
-    if not linking.list_accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
+    # A listed name's placeholder is about to be deleted.
+    if not linking.list_accounts(tx, seat.person_id):
         delivery_log.delete_all(tx, seat.person_id)
     memberships.reassign(tx, seat, person_id, ctx.now)
     delivery_log.wake(tx, person_id, ctx.now)
@@ -146,7 +157,7 @@ def reassign(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int) -> N
 
 
 def confirm(ctx: CommandContext[UnitOfWork], seat: Member, arrival: JoinMethod) -> None:
-    """Lets somebody in, who is told of it."""
+    """Mark a membership as approved, and log that."""
     memberships.let_in(ctx.tx, seat, arrival, ctx.now)
     log_member_event(
         ctx, "member.confirmed", seat.number, {"stakeholder": seat.stakeholder, "role": seat.role.value}
@@ -154,16 +165,16 @@ def confirm(ctx: CommandContext[UnitOfWork], seat: Member, arrival: JoinMethod) 
 
 
 def ask(ctx: CommandContext[UnitOfWork], seat: Member, to: StakeholderGroup | None, role: Role) -> None:
-    """A member wants another stakeholder group or role, and keeps what they have until a coordinator answers."""
-    asked_id = to.id if to else seat.stakeholder_id
+    """Record a member's request for another stakeholder group or role, which takes effect once approved."""
+    requested_id = to.id if to else seat.stakeholder_id
     row = memberships.get_row(ctx.tx, seat.id)
-    row.asked_role, row.asked_id, row.answered_at = role.value, asked_id, None
+    row.asked_role, row.asked_id, row.answered_at = role.value, requested_id, None
     facts: dict[str, AuditValue] = {"stakeholder": to.name if to else seat.stakeholder, "role": role.value}
     log_member_event(ctx, "member.asked", seat.number, facts)
 
 
 def answer(ctx: CommandContext[UnitOfWork], seat: Member, *, agreed: bool) -> None:
-    """To what they asked for."""
+    """Approve or decline a member's request for another stakeholder group or role."""
     if agreed and Role(seat.asked_role).rank > seat.role.rank:
         offices.change_office(ctx, seat, Office(Role(seat.asked_role)))
     row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
@@ -183,7 +194,7 @@ def move(
     pending: bool = False,
     moved_at: datetime | None = None,
 ) -> None:
-    """To another stakeholder group, or to the first one."""
+    """Move a member to a stakeholder group, or give them their first one."""
     row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
     row.stakeholder_id, row.pending, row.moved_at = to.id, pending, moved_at or row.moved_at
     log_member_event(
@@ -192,7 +203,13 @@ def move(
 
 
 def give_role(ctx: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> None:
-    """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises CommandError."""
+    """Change a member's role, term or right to vote, and notify them if somebody else made the change.
+
+    Staff without a vote represent no stakeholder group, so theirs is cleared.
+
+    Raises:
+        CommandError: The caller may not make this change.
+    """
     offices.change_office(ctx, seat, wanted)
     if not wanted.votes:
         row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
@@ -205,31 +222,38 @@ def give_role(ctx: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> 
 def require_free_seats(
     ctx: CommandContext[UnitOfWork], coming: Iterable[tuple[Member | None, MembershipRequest]]
 ) -> None:
-    """Raises CommandError where a stakeholder group has too few places for these people, each with the seat that they have
-    or had. Coordinators can fill a place before the term of its holder has ended."""
-    at = ctx.now + terms_of_office.SOON if ctx.is_coordinator else ctx.now
+    """Check that the stakeholder groups have enough free seats for these people.
+
+    Each demand is a person's current or most recent membership, if any, with the one that they should have.
+    Coordinators can fill a seat shortly before its holder's term ends.
+
+    Raises:
+        CommandError: A seat limit would be exceeded.
+    """
+    effective_at = ctx.now + terms_of_office.SOON if ctx.is_coordinator else ctx.now
     voting = []
-    for before, wish in coming:
-        seat = before if before is not None and before.until is None else None
-        if wish.votes and wish.role is not Role.OBSERVER:
-            own = seat.stakeholder_id if seat else None
-            voting.append((seat, wish.stakeholder.id if wish.stakeholder else own))
-    seat_limits.must_have_room(ctx.tx, ctx.group.id, at, voting)
+    for previous, spec in coming:
+        member = previous if previous is not None and previous.until is None else None
+        if spec.votes and spec.role is not Role.OBSERVER:
+            current_id = member.stakeholder_id if member else None
+            voting.append((member, spec.stakeholder.id if spec.stakeholder else current_id))
+    seat_limits.must_have_room(ctx.tx, ctx.group.id, effective_at, voting)
 
 
 def described(seat: Member, region: str, affiliation: str) -> dict[str, str]:
-    """What of it is new. What is empty stays as it is."""
+    """Return the region and affiliation, by field name, where they are not empty and differ from the member's."""
     values = {"region": region, "affiliation": affiliation}
     return {name: value for name, value in values.items() if value and value != getattr(seat, name)}
 
 
 def require_can_describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
-    """Check that the caller is not changing a candidate's affiliation, which decides whether they fit a seat limit."""
+    """Check that the caller is not changing a candidate's affiliation, which counts towards affiliation limits."""
     if "affiliation" in new and seat.person_id != ctx.person.id:
         offices.require_not_party(ctx, seat)
 
 
 def describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
+    """Save and log a member's changed region and affiliation, if there are any."""
     if new:
         require_can_describe(ctx, seat, new)
         row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
@@ -240,18 +264,24 @@ def describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, st
 def end_membership(
     ctx: CommandContext[UnitOfWork], seat: Member, reason: str = "", *, until_gone: timedelta = _NOW
 ) -> int:
-    """They leave, or a coordinator removes them. Other features hear of it after `until_gone`, and pass on their
-    actions and turns. Returns the number of the entry. Raises CommandError."""
+    """End a membership because the member leaves or is removed, and return the audit entry's number.
+
+    `MemberLeft` is emitted after `handover_delay`. Other features then reassign the member's action items
+    and turns.
+
+    Raises:
+        CommandError: The caller may not remove this member.
+    """
     offices.require_can_remove(ctx, seat)
     removed = seat.person_id != ctx.person.id
     kind = "member.removed" if removed else "member.left"
-    entry = log_member_event(ctx, kind, seat.number, personal={"reason": reason})
-    offices.end_membership(ctx, seat, entry, removed=removed)
+    seq = log_member_event(ctx, kind, seat.number, personal={"reason": reason})
+    offices.end_membership(ctx, seat, seq, removed=removed)
     if until_gone:
         outbox.schedule_job(ctx.tx, FINALIZE_REMOVAL_JOB, str(seat.id), ctx.now + until_gone)
     else:
         ctx.emit(MemberLeft(seat.number))
-    return entry
+    return seq
 
 
 def _state(pending: bool) -> str:

@@ -1,5 +1,8 @@
-"""Invitations by e-mail. Who is invited has an account from that moment on, and a seat that opens by the link in their
-e-mail. Opening it changes nothing: the first thing that they do there is the joining."""
+"""Invitations by email.
+
+An invited person has an account and a membership from the start, and signs in through the link in the
+email. Opening the link changes nothing: their first command accepts the invitation.
+"""
 
 from __future__ import annotations
 
@@ -37,16 +40,22 @@ from storage.polls import polls
 from storage.session import UnitOfWork
 
 AT_ONCE = 50
+"""The number of invitations that are sent at once."""
 A_DAY = 500
 CAME = 3
+"""The number of people who must accept before a group can send more than its first batch."""
 REFUSED = 3
 SHARE = 5
+"""Sending stops when one in this many invitations has bounced, and at least `MIN_BOUNCES_TO_STOP` have."""
 GOOD_FOR = timedelta(days=30)
-"""Who has not come by then is left in peace."""
+"""How long after an invitation a reminder may still be sent."""
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Says before anything is typed that no invitation could leave. In a chat people can still be added by mention."""
+    """Warn in the form, before anything is typed, if invitation links would not work.
+
+    In a chat, people can still be added by mention. Elsewhere the command is refused.
+    """
     if ctx.web is None or ctx.web.unreachable is None:
         return form
     if not ctx.tx.capabilities.get(ctx.account).has_mentions:
@@ -56,15 +65,23 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 
 
 def person_with(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
-    """Whose e-mail address it is, if we know them. Raises CommandError where we can send nothing there."""
+    """Return the id of the person with this email address, preferring one who has been in the group.
+
+    Raises:
+        CommandError: The server cannot send invitations, or the person has declined one.
+    """
     web = must_reach_people(ctx)
-    known = [people.find_person_id(ctx.tx, each) for each in web.known_by(ctx.tx, address)]
-    found = [each for each in known if each is not None]
-    mine = (each for each in found if memberships.find_latest(ctx.tx, ctx.group.id, each) is not None)
-    person_id = next(mine, found[0] if found else None)
-    seat = None if person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person_id)
-    if seat is not None and seat.until is not None and seat.invitation:
-        raise CommandError(Text("{name} does not want to join.", name=seat.name))
+    candidates = [people.find_person_id(ctx.tx, account) for account in web.known_by(ctx.tx, address)]
+    person_ids = [candidate for candidate in candidates if candidate is not None]
+    in_group = (
+        known_id
+        for known_id in person_ids
+        if memberships.find_latest(ctx.tx, ctx.group.id, known_id) is not None
+    )
+    person_id = next(in_group, person_ids[0] if person_ids else None)
+    member = None if person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person_id)
+    if member is not None and member.until is not None and member.invitation:
+        raise CommandError(Text("{name} does not want to join.", name=member.name))
     return person_id
 
 
@@ -82,16 +99,16 @@ def preview(
     faults: Sequence[LazyText],
     table: views.TableReading | None,
 ) -> Reply:
-    """Nothing is stored or sent before somebody has seen this."""
+    """Save the import as a draft and render its preview. Nobody is added or invited until it is confirmed."""
     draft = drafts.save_draft(ctx, get_signature(Import), {**given, GROUP: f"{KEY_MARK}{ctx.group.id}"})
-    shown = [views.Invited(each.who.name, each.address, each.wish) for each in planned]
+    rows = [views.Invited(entry.who.name, entry.address, entry.wish) for entry in planned]
     return views.preview(
         ctx.group,
-        shown,
+        rows,
         [
-            views.Invited(each.seat.name, "", _as_changed(each.seat, each.wish))
-            for each in changed
-            if each.seat
+            views.Invited(entry.seat.name, "", _as_changed(entry.seat, entry.wish))
+            for entry in changed
+            if entry.seat
         ],
         known,
         faults,
@@ -103,12 +120,12 @@ def preview(
 
 
 def _as_changed(seat: Member, wish: MembershipRequest) -> MembershipRequest:
-    new = position_of(seat, wish)
-    return replace(wish, role=new.role, until=new.until)
+    office = position_of(seat, wish)
+    return replace(wish, role=office.role, until=office.until)
 
 
 def invite(ctx: CommandContext[UnitOfWork], plan: Planned) -> int:
-    """A seat that waits for them. Returns their number."""
+    """Create or update a membership with an unsent invitation, and return its participant number."""
     person_id = plan.who.person_id
     if plan.seat is not None and lacks_address(ctx.tx, plan.seat):
         attach_address(ctx, plan.seat, plan.address, plan.language)
@@ -133,14 +150,14 @@ def attach_address(ctx: CommandContext[UnitOfWork], seat: Member, address: str, 
     if holder is not None and holder.until is None:
         raise CommandError(Text("This is the address of {name}.", name=holder.name))
     changes.reassign(ctx, seat, person_id or add_person(ctx, seat.name, address, language))
-    since = ctx.now if seat.invitation else seat.since
+    joined_at = ctx.now if seat.invitation else seat.since
     row = memberships.get_row(tx, seat.id)
-    row.since, row.added_by, row.invitation = since, ctx.membership.number, InvitationStatus.WAITING
+    row.since, row.added_by, row.invitation = joined_at, ctx.membership.number, InvitationStatus.WAITING
     changes.log_member_event(ctx, "member.invited", seat.number)
 
 
 def add_person(ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
-    """Somebody new, with an account at their e-mail address."""
+    """Create a person with an account for an email address, and return their id."""
     account = AccountRef.for_email(ctx.generate_key())
     person_id = ctx.tx.person_of(account, name, ctx.now)
     assert ctx.web is not None, "it was asked"
@@ -149,98 +166,109 @@ def add_person(ctx: CommandContext[UnitOfWork], name: str, address: str, languag
     return person_id
 
 
-# What is sent, and when
+# Sending
 
 
 def send_some(ctx: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]:
-    """Invites those whose turn it is, and reminds those whose first question closes soon. Returns how many wait on, and
-    whether the server can send no more today."""
-    tx, at = ctx.tx, ctx.now
-    due = _reminders(tx, group.id, at)
-    to_remind = [seat_id for seat_id, moment in due.items() if moment <= at]
-    for seat_id in to_remind[:AT_ONCE]:
-        send(tx, seat_id, InvitationStatus.REMINDED, at)
-        del due[seat_id]
-    waiting, asked = invitations.waiting(tx, group.id), invitations.asked(tx, group.id, at - DAY)
-    room = min(AT_ONCE, A_DAY - asked.lately) if asked.came >= CAME else AT_ONCE - asked.people
-    wanted = min(max(room, 0), len(waiting))
-    # With more to remind, the timer comes again at once. Only its last run invites, or the pace would be lost.
-    if wanted and (to_remind[AT_ONCE:] or _are_many_refused(tx, group.id, asked.people)):
+    """Queue due reminders and the next batch of invitations, and schedule the next run.
+
+    Returns:
+        The number of invitations that remain unsent, and whether the server's daily quota is spent.
+    """
+    tx, now = ctx.tx, ctx.now
+    due = _reminders(tx, group.id, now)
+    to_remind = [membership_id for membership_id, due_at in due.items() if due_at <= now]
+    for membership_id in to_remind[:AT_ONCE]:
+        send(tx, membership_id, InvitationStatus.REMINDED, now)
+        del due[membership_id]
+    unsent, counts = invitations.waiting(tx, group.id), invitations.asked(tx, group.id, now - DAY)
+    allowance = min(AT_ONCE, A_DAY - counts.lately) if counts.came >= CAME else AT_ONCE - counts.people
+    wanted = min(max(allowance, 0), len(unsent))
+    # While reminders remain, the job runs again at once. Only its last run sends invitations, which keeps
+    # their pace.
+    if wanted and (to_remind[AT_ONCE:] or _are_many_refused(tx, group.id, counts.people)):
         wanted = 0
-    budget = EmailQuota.GROUPS if asked.came else EmailQuota.NEW_GROUPS
+    quota = EmailQuota.GROUPS if counts.came else EmailQuota.NEW_GROUPS
     is_limited = ctx.web is not None and ctx.web.everybody_starts
-    room = 0
-    for inviter_id, run in groupby(waiting, key=lambda invitation: invitation.inviter_id):
-        allowed = [*run][: wanted - room]
+    allowance = 0
+    for inviter_id, inviter_batch in groupby(unsent, key=lambda invitation: invitation.inviter_id):
+        allowed = [*inviter_batch][: wanted - allowance]
         if allowed and is_limited:
-            allowed = allowed[: tx.spend_new_addresses(budget, at, len(allowed), inviter_id)]
+            allowed = allowed[: tx.spend_new_addresses(quota, now, len(allowed), inviter_id)]
         for invitation in allowed:
-            send(tx, invitation.seat_id, InvitationStatus.SENT, at)
-        room += len(allowed)
-    again = [at + DAY / (A_DAY // AT_ONCE)] if wanted and waiting[room:] else []
-    again += due.values()
-    if room:
-        again.append(at + DAY)
+            send(tx, invitation.seat_id, InvitationStatus.SENT, now)
+        allowance += len(allowed)
+    next_runs = [now + DAY / (A_DAY // AT_ONCE)] if wanted and unsent[allowance:] else []
+    next_runs += due.values()
+    if allowance:
+        next_runs.append(now + DAY)
     outbox.cancel_jobs(tx, SEND_INVITATIONS_JOB, str(group.id))
-    if again:
-        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), max(at, min(again)))
-    return len(waiting[room:]), room < wanted
+    if next_runs:
+        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), max(now, min(next_runs)))
+    return len(unsent[allowance:]), allowance < wanted
 
 
 def _reminders(tx: UnitOfWork, group_id: int, at: datetime) -> dict[int, datetime]:
-    """When each seat gets its one reminder: on the day before its first question closes. Without a question, that is
-    when to look again."""
+    """Return when each invited member's one reminder is due, by membership id.
+
+    That is a day before their first poll closes. If they have no poll, it is the time to check again.
+    """
     return {
-        seat_id: at + DAY if closes is None else max(closes, since + 2 * DAY) - DAY
-        for seat_id, since, closes in polls.first_closes_for_invited(tx, group_id, at - GOOD_FOR)
+        membership_id: at + DAY if closes_at is None else max(closes_at, invited_at + 2 * DAY) - DAY
+        for membership_id, invited_at, closes_at in polls.first_closes_for_invited(
+            tx, group_id, at - GOOD_FOR
+        )
     }
 
 
 def send(tx: UnitOfWork, seat_id: int, how: InvitationStatus, at: datetime) -> None:
-    seat = memberships.find_member(tx, seat_id)
-    assert seat is not None, "seats are never deleted"
-    memberships.get_row(tx, seat.id).invitation = how
-    account = next(each for each in linking.list_accounts(tx, seat.person_id) if each.is_email)
+    """Queue an invitation or reminder email for a member, and set their invitation's status."""
+    member = memberships.find_member(tx, seat_id)
+    assert member is not None, "seats are never deleted"
+    memberships.get_row(tx, member.id).invitation = how
+    account = next(
+        candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email
+    )
     outbox.enqueue_message(
-        tx, INVITATION_EMAIL, f"{seat.group_id}/{seat.number}", str(ChannelRef.private(account)), at
+        tx, INVITATION_EMAIL, f"{member.group_id}/{member.number}", str(ChannelRef.private(account)), at
     )
 
 
 def _are_many_refused(tx: UnitOfWork, group_id: int, asked: int) -> bool:
-    refused = notifications.count_refused_invitations(tx, group_id)
-    return refused >= REFUSED and refused * SHARE >= asked
+    bounces = notifications.count_refused_invitations(tx, group_id)
+    return bounces >= REFUSED and bounces * SHARE >= asked
 
 
-# What they do
+# Responding to an invitation
 
 
 def show(ctx: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
-    """Above the page to which the link leads. Empty for who has come."""
-    seat = get_member(ctx, None)
-    by = memberships.find_by_number(ctx.tx, ctx.group.id, seat.added_by)
-    return Reply(views.invited_by(ctx.group, seat, by.name) if seat.invitation and by else ())
+    """Render the invitation banner for the page that the email links to. It is empty after acceptance."""
+    member = get_member(ctx, None)
+    inviter = memberships.find_by_number(ctx.tx, ctx.group.id, member.added_by)
+    return Reply(views.invited_by(ctx.group, member, inviter.name) if member.invitation and inviter else ())
 
 
 def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
-    """Who has come stays a member, and gets no more e-mails."""
-    seat = get_member(ctx, None)
-    if seat.invitation:
-        memberships.end_membership(ctx.tx, seat.id, ctx.now)
-        changes.log_member_event(ctx, "member.declined", seat.number)
-        ctx.emit(MemberLeft(seat.number))
-    elif box := notifications.find_settings(ctx.tx, seat.person_id):
-        rhythm = replace(box.rhythm, often=NotificationFrequency.CHANNEL)
-        notifications.store_mailbox(ctx.tx, replace(box, rhythm=rhythm, chosen=True))
-    said = Reply.of(Text("You get no more e-mails from {group}.", group=ctx.group.name))
-    return replace(said, is_farewell=True)
+    """End the caller's invited membership. If they have already accepted, only stop their notification emails."""
+    member = get_member(ctx, None)
+    if member.invitation:
+        memberships.end_membership(ctx.tx, member.id, ctx.now)
+        changes.log_member_event(ctx, "member.declined", member.number)
+        ctx.emit(MemberLeft(member.number))
+    elif settings := notifications.find_settings(ctx.tx, member.person_id):
+        frequency = replace(settings.rhythm, often=NotificationFrequency.CHANNEL)
+        notifications.store_mailbox(ctx.tx, replace(settings, rhythm=frequency, chosen=True))
+    reply = Reply.of(Text("You get no more e-mails from {group}.", group=ctx.group.name))
+    return replace(reply, is_farewell=True)
 
 
 def has_come(ctx: CommandContext[UnitOfWork], number: int) -> None:
-    """Somebody who was invited does something for the first time. Others may be invited now."""
-    seat = memberships.find_by_number(ctx.tx, ctx.group.id, number)
-    if seat is None or not seat.invitation:
+    """Mark a participant's open invitation as accepted, which may release further invitations."""
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, number)
+    if member is None or not member.invitation:
         return
-    memberships.get_row(ctx.tx, seat.id).invitation = InvitationStatus.NONE
-    changes.log_member_event(ctx, "member.came", seat.number)
-    delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
+    memberships.get_row(ctx.tx, member.id).invitation = InvitationStatus.NONE
+    changes.log_member_event(ctx, "member.came", member.number)
+    delivery_log.wake(ctx.tx, member.person_id, ctx.now)
     outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

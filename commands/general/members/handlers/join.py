@@ -1,4 +1,4 @@
-"""`/member join`: joining a group, and changing one's stakeholder group, role or description."""
+"""Joining a group, and changing one's own stakeholder group, role or details."""
 
 from __future__ import annotations
 
@@ -41,76 +41,81 @@ from storage.session import UnitOfWork
 
 
 def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
+    """Add the caller to the group as its join policy allows, or update their existing membership."""
     name = ctx.request.known.name or ctx.person.name or ctx.account.user
-    mine = find_own_membership(ctx)
-    if mine is not None and mine.until is None:
-        return _change(ctx, command, mine)
-    if ctx.group.joining is JoinPolicy.ROLES and (mine is None or not mine.removed):
+    member = find_own_membership(ctx)
+    if member is not None and member.until is None:
+        return _change(ctx, command, member)
+    if ctx.group.joining is JoinPolicy.ROLES and (member is None or not member.removed):
         raise only_roles(ctx)
-    must_not_insist(ctx, mine)
+    must_not_insist(ctx, member)
     if command.stakeholder is None and groups.list_open_stakeholders(ctx.tx, ctx.group.id):
         return _ask_stakeholder(ctx, command)
-    reply = _add_seat(ctx, name, mine, command)
+    reply = _add_seat(ctx, name, member, command)
     return replace(reply, blocks=(*reply.blocks, *joining.render_participation_policy(ctx.group)))
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """For somebody who is no member yet it is another question. Who has no chat can correct their name, too."""
+    """Adapt the form for a newcomer, or for a member without a chat account, who can also edit their name."""
     if ctx.group_or_none is None:
         return form
     if ctx.membership_or_none is not None:
         return _own_entry(ctx, form) if ctx.account.is_email else form
-    fields = tuple(replace(each, required=True) if each.choices else each for each in form.fields)
+    fields = tuple(replace(field, required=True) if field.choices else field for field in form.fields)
     question = Text("Join {group}", group=ctx.group.name)
     if ctx.group.terms:
         question = Text("{join}. {terms}", join=question, terms=format_participation_policy(ctx.group.terms))
-    asked = join_lines(question, *seat_limits.free(ctx.tx, ctx.group.id, ctx.now))
-    return replace(form, question=asked, submit=Text("Join"), fields=fields)
+    prompt = join_lines(question, *seat_limits.free(ctx.tx, ctx.group.id, ctx.now))
+    return replace(form, question=prompt, submit=Text("Join"), fields=fields)
 
 
 def _own_entry(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
-    """What others see of somebody without a chat."""
-    mine = memberships.find_by_number(ctx.tx, ctx.group.id, ctx.membership.number)
-    assert mine is not None, "they are a member"
-    speaks = tuple(replace(each, value=each.value or mine.stakeholder) for each in form.fields)
-    name = FormField("name", Text("Your name"), required=True, value=mine.name, most=80)
-    organisation = FormField("affiliation", Text("Organisation"), value=mine.affiliation, most=100)
+    """Make the form in which a member without a chat account edits what others see of them."""
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, ctx.membership.number)
+    assert member is not None, "they are a member"
+    stakeholder_fields = tuple(
+        replace(field, value=field.value or member.stakeholder) for field in form.fields
+    )
+    name = FormField("name", Text("Your name"), required=True, value=member.name, most=80)
+    affiliation = FormField("affiliation", Text("Organisation"), value=member.affiliation, most=100)
     title = Text("What others see of you")
-    return replace(form, title=title, question=title, fields=(name, *speaks, organisation))
+    return replace(form, title=title, question=title, fields=(name, *stakeholder_fields, affiliation))
 
 
 def _ask_stakeholder(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
-    """Asks for which stakeholder group they speak."""
+    """Ask which stakeholder group the caller represents."""
     role = {"role": command.role.value} if command.role else {}
     menu = joining.way_in(ctx.tx, ctx.group.id, Text("Join as"), **role)
-    invites = Text("Join {group} to vote with one tap.", group=ctx.group.name)
-    asked = Paragraph(join_lines(invites, *seat_limits.free(ctx.tx, ctx.group.id, ctx.now)))
-    return Reply((asked, menu, *joining.render_participation_policy(ctx.group)))
+    invitation = Text("Join {group} to vote with one tap.", group=ctx.group.name)
+    prompt = Paragraph(join_lines(invitation, *seat_limits.free(ctx.tx, ctx.group.id, ctx.now)))
+    return Reply((prompt, menu, *joining.render_participation_policy(ctx.group)))
 
 
 def _add_seat(ctx: CommandContext[UnitOfWork], name: str, before: Member | None, command: Join) -> Reply:
-    """Somebody who is no member joins; `before` is the seat that they had."""
-    to, moved_at = command.stakeholder, None
-    if before is not None and before.stakeholder_id not in (None, to.id if to else None):
+    """Create the caller's membership. `previous` is their earlier one, if any."""
+    stakeholder, stakeholder_changed_at = command.stakeholder, None
+    if before is not None and before.stakeholder_id not in (None, stakeholder.id if stakeholder else None):
         _not_too_soon(ctx, before.moved_at)
-        moved_at = ctx.now
+        stakeholder_changed_at = ctx.now
     role = Role(command.role.value) if command.role else Role.MEMBER
     pending = must_wait(ctx, before)
-    wish = MembershipRequest(to, role, command.region, command.affiliation)
-    _must_have_room(ctx, None, wish)
+    spec = MembershipRequest(stakeholder, role, command.region, command.affiliation)
+    _must_have_room(ctx, None, spec)
     person_id = ctx.tx.person_of(ctx.account, name, ctx.now)
-    number = changes.add_membership(ctx, person_id, name, wish, before, pending=pending, moved_at=moved_at)
-    return _welcome(ctx, number, to.name if to else "", role, pending=pending)
+    participant = changes.add_membership(
+        ctx, person_id, name, spec, before, pending=pending, moved_at=stakeholder_changed_at
+    )
+    return _welcome(ctx, participant, stakeholder.name if stakeholder else "", role, pending=pending)
 
 
 def _must_have_room(ctx: CommandContext[UnitOfWork], mine: Member | None, wish: MembershipRequest) -> None:
-    """Raises CommandError. Who finds no place can still watch."""
+    """Check the seat limit. The error offers a newcomer to join as an observer instead."""
     try:
         changes.require_free_seats(ctx, [(mine, wish)])
-    except CommandError as refusal:
+    except CommandError as error:
         if mine is None and wish.stakeholder is not None:
             values = {"stakeholder": str(wish.stakeholder.id), "role": OwnRole.OBSERVER.value}
-            refusal.buttons = (make_button(Text("Join as observer"), Join.path, ctx.group.id, **values),)
+            error.buttons = (make_button(Text("Join as observer"), Join.path, ctx.group.id, **values),)
         raise
 
 
@@ -118,112 +123,120 @@ def _welcome(
     ctx: CommandContext[UnitOfWork], number: int, stakeholder: str, role: Role, *, pending: bool
 ) -> Reply:
     ctx.emit(MembersChanged((number,)))
-    seat = memberships.find_by_number(ctx.tx, ctx.group.id, number)
-    asked = about_waiting(ctx, number) if pending or (seat is not None and seat.namesake) else []
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, number)
+    coordinators = about_waiting(ctx, number) if pending or (member is not None and member.namesake) else []
     if pending:
-        return admission.asked_to_let_in(asked, joining.wait(ctx), can_read=can_read_pages(ctx))
-    done, same = joining.go_on(ctx), question(ctx, number)
-    if done is not None:
-        reply = views.welcome_after(ctx.group, done)
+        return admission.asked_to_let_in(coordinators, joining.wait(ctx), can_read=can_read_pages(ctx))
+    resumed_reply, claim_question = joining.go_on(ctx), question(ctx, number)
+    if resumed_reply is not None:
+        reply = views.welcome_after(ctx.group, resumed_reply)
     else:
         reply = views.welcome(ctx.group, stakeholder, role, mailed=ctx.account.is_email)
     guide = guide_for(ctx.tx, ctx.group.id, number)
-    return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *same))
+    return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *claim_question))
 
 
 def person_arrived(ctx: CommandContext[UnitOfWork], event: FirstCommandUsed) -> LazyText | None:
-    """Somebody whom others added does something for the first time: they are greeted."""
-    tx, group, seat = ctx.tx, ctx.group, ctx.membership_or_none
-    if seat is None or event.path == Decline.path:
+    """Greet a member whom somebody else added when they use their first command, and accept their invitation."""
+    tx, group, member = ctx.tx, ctx.group, ctx.membership_or_none
+    if member is None or event.path == Decline.path:
         return None
-    has_come(ctx, seat.number)
-    memberships.get_row(tx, seat.id).added_by = 0
-    by, welcome = memberships.find_by_number(tx, group.id, seat.added_by), Bold(Text("Welcome."))
+    has_come(ctx, member.number)
+    memberships.get_row(tx, member.id).added_by = 0
+    inviter, welcome = memberships.find_by_number(tx, group.id, member.added_by), Bold(Text("Welcome."))
     greeting = Text("{welcome} You are a member of {group}.", welcome=welcome, group=group.name)
-    if by is not None:
+    if inviter is not None:
         greeting = Text(
-            "{welcome} {who} added you to {group}.", welcome=welcome, who=by.name, group=group.name
+            "{welcome} {who} added you to {group}.", welcome=welcome, who=inviter.name, group=group.name
         )
-    if guide := guide_for(tx, group.id, seat.number):
+    if guide := guide_for(tx, group.id, member.number):
         greeting = Text("{said} {sentence}", said=greeting, sentence=guide)
     return join_lines(greeting, format_participation_policy(group.terms)) if group.terms else greeting
 
 
-# Changing it
+# Changing an existing membership
 
 
 def _change(ctx: CommandContext[UnitOfWork], command: Join, mine: Member) -> Reply:
-    """A member joins again: another stakeholder group, role or description."""
-    to = (
+    """Change the caller's stakeholder group, role, name or details, or ask the coordinators to approve that."""
+    stakeholder = (
         command.stakeholder if command.stakeholder and command.stakeholder.id != mine.stakeholder_id else None
     )
     role = _own_role(command.role, mine)
-    described = changes.described(mine, command.region, command.affiliation)
-    if _rename(ctx, command.name, mine) and to is None and role is mine.role:
-        changes.describe(ctx, mine, described)
+    details = changes.described(mine, command.region, command.affiliation)
+    if _rename(ctx, command.name, mine) and stakeholder is None and role is mine.role:
+        changes.describe(ctx, mine, details)
         return views.is_called(command.name, mine.stakeholder)
-    if to is None and role is mine.role and not described:
-        if command.stakeholder is not None and mine.asked_role:  # They changed their mind.
+    if stakeholder is None and role is mine.role and not details:
+        # They withdraw their request by choosing what they already have.
+        if command.stakeholder is not None and mine.asked_role:
             changes.answer(ctx, mine, agreed=False)
             return views.speaks(mine.stakeholder, role)
         return _nothing_new(ctx, command, mine)
-    if to is not None and not mine.votes:
+    if stakeholder is not None and not mine.votes:
         raise CommandError(Text("You do not vote here, so you represent no stakeholder group."))
-    if to is not None and mine.held_by:
-        return _speak_for(ctx, mine, to)
-    # A first choice, and the correction of a seat that nobody has confirmed, are no changes.
-    changes_side = to is not None and mine.stakeholder_id is not None and not mine.pending
-    if changes_side:
+    if stakeholder is not None and mine.held_by:
+        return _speak_for(ctx, mine, stakeholder)
+    # Neither a first choice nor a correction before approval counts as a switch.
+    is_switch = stakeholder is not None and mine.stakeholder_id is not None and not mine.pending
+    if is_switch:
         _not_too_soon(ctx, mine.moved_at)
-    if to is not None or role is not mine.role:
-        _must_have_room(ctx, mine, MembershipRequest(to, role))
-    changes.describe(ctx, mine, described)
-    is_asked = (
+    if stakeholder is not None or role is not mine.role:
+        _must_have_room(ctx, mine, MembershipRequest(stakeholder, role))
+    changes.describe(ctx, mine, details)
+    needs_review = (
         ctx.group.joining is JoinPolicy.APPROVED and mine.role is not Role.COORDINATOR and not mine.pending
     )
-    if is_asked and (to is not None or role.rank > mine.role.rank):
-        changes.ask(ctx, mine, to, role)
+    if needs_review and (stakeholder is not None or role.rank > mine.role.rank):
+        changes.ask(ctx, mine, stakeholder, role)
         return views.asked(about_waiting(ctx, mine.number))
-    if to is not None:
-        changes.move(ctx, mine, to, pending=mine.pending, moved_at=ctx.now if changes_side else None)
+    if stakeholder is not None:
+        changes.move(ctx, mine, stakeholder, pending=mine.pending, moved_at=ctx.now if is_switch else None)
     if role is not mine.role:
         changes.give_role(ctx, mine, Office(role))
-    if (to is not None and mine.stakeholder_id is None) or mine.pending:
-        return _welcome(ctx, mine.number, to.name if to else mine.stakeholder, role, pending=mine.pending)
+    if (stakeholder is not None and mine.stakeholder_id is None) or mine.pending:
+        return _welcome(
+            ctx,
+            mine.number,
+            stakeholder.name if stakeholder else mine.stakeholder,
+            role,
+            pending=mine.pending,
+        )
     ctx.emit(MembersChanged((mine.number,)))
-    return views.speaks(to.name if to else mine.stakeholder, role)
+    return views.speaks(stakeholder.name if stakeholder else mine.stakeholder, role)
 
 
 def _speak_for(ctx: CommandContext[UnitOfWork], mine: Member, to: StakeholderGroup) -> Reply:
-    """Who is a member by a role speaks for that, or for another one that they have."""
-    ctx.emit(PersonSeen())  # They may have taken it just now.
-    own = representation.choices(ctx.tx, ctx.group.id, mine.id)
-    role = next((each for each in own if each.stakeholder_id == to.id), None)
+    """Switch a member by platform role to the stakeholder group of another role that they have."""
+    ctx.emit(PersonSeen())  # They may have been given the role just now.
+    choices = representation.choices(ctx.tx, ctx.group.id, mine.id)
+    role = next((choice for choice in choices if choice.stakeholder_id == to.id), None)
     if role is None:
         raise permission_denied(
             Text("By your role, you represent: {stakeholder}.", stakeholder=StakeholderName(mine.stakeholder))
         )
-    told = ctx.emit(StakeholderChosen(mine.number, role.mark, to.name))
-    sighting = ctx.request.known.sighting  # A poll may keep a place for them only by this role.
-    ctx.emit(MembersChanged((mine.number,), by_role=True, since=sighting.since if sighting else None))
-    return Reply((*views.speaks(to.name, mine.role).blocks, *map(Paragraph, told)))
+    texts = ctx.emit(StakeholderChosen(mine.number, role.mark, to.name))
+    # A poll may have reserved a place for them only through this role.
+    status = ctx.request.known.sighting
+    ctx.emit(MembersChanged((mine.number,), by_role=True, since=status.since if status else None))
+    return Reply((*views.speaks(to.name, mine.role).blocks, *map(Paragraph, texts)))
 
 
 def _rename(ctx: CommandContext[UnitOfWork], name: str, mine: Member) -> bool:
-    """Who has a chat is called as there. Others were given a name by who invited them, or chose one."""
+    """Rename a caller who uses email, and return whether the name changed. Chat users keep their chat name."""
     if name in ("", mine.name) or not ctx.account.is_email:
         return False
     if has_web_address(name):
         raise invalid_argument("name", Text("A name cannot have a web address: {name}", name=name))
-    was = mine.name.removesuffix(f" {mine.number}")
-    memberships.rename(ctx.tx, ctx.account, mine.person_id, was, name)
+    old_name = mine.name.removesuffix(f" {mine.number}")
+    memberships.rename(ctx.tx, ctx.account, mine.person_id, old_name, name)
     changes.log_member_event(ctx, "member.described", mine.number, personal={"name": name})
     return True
 
 
 def _nothing_new(ctx: CommandContext[UnitOfWork], command: Join, mine: Member) -> Reply:
-    offered = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
-    if offered and mine.stakeholder_id is None and mine.votes:
+    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
+    if stakeholders and mine.stakeholder_id is None and mine.votes:
         return _ask_stakeholder(ctx, command)
     buttons = views.own_buttons(ctx.group, speaks=bool(mine.stakeholder))
     raise CommandError(views.is_mine(ctx.group, mine), buttons=buttons)
@@ -245,11 +258,11 @@ def _own_role(wanted: OwnRole | None, mine: Member) -> Role:
 
 
 def _not_too_soon(ctx: CommandContext[UnitOfWork], moved_at: datetime | None) -> None:
-    again = moves_again(moved_at, ctx.now)
-    if again is not None:
+    next_change_at = moves_again(moved_at, ctx.now)
+    if next_change_at is not None:
         raise CommandError(
             Text(
                 "You can change your stakeholder group once in 90 days, next on {again}.",
-                again=ShortDay(again),
+                again=ShortDay(next_change_at),
             )
         )

@@ -1,7 +1,6 @@
-"""Links the accounts of one person, and takes them apart again.
+"""Linking and unlinking the accounts of one person.
 
-Nothing of a group changes by it: its participants stay who they are, under the numbers that they have, so nothing is
-written into any record.
+Participants keep their identities and numbers in every group, so linking is not written to any audit log.
 """
 
 from __future__ import annotations
@@ -38,6 +37,7 @@ from storage.session import UnitOfWork
 
 
 def link(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
+    """Issue or redeem a link code, redirect private messages, or get another member a sign-in link."""
     if command.who is not None and not command.code:
         return _link_for_member(ctx, command.who)
     # A linked account outlasts "Sign out everywhere", so the holder of a forwarded email must not add one.
@@ -49,10 +49,10 @@ def link(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
 
 def _make(ctx: CommandContext[UnitOfWork]) -> Reply:
     person_id = ctx.tx.person_of(ctx.account, ctx.person.name, ctx.now)
-    code, known = _new_code(ctx, person_id, ctx.account), linking.list_accounts(ctx.tx, person_id)
+    code, accounts = _new_code(ctx, person_id, ctx.account), linking.list_accounts(ctx.tx, person_id)
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
         return views.made_on_page(code)
-    return views.made(code, known, ctx.web.way_in() if ctx.web else "")
+    return views.made(code, accounts, ctx.web.way_in() if ctx.web else "")
 
 
 def _new_code(ctx: CommandContext[UnitOfWork], person_id: int, account: AccountRef) -> str:
@@ -68,27 +68,28 @@ def _link_for_member(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
         raise permission_denied(Text("Only a coordinator can make a link for somebody else."))
     if ctx.web is None:
         raise CommandError(Text("This server has no web address yet. Ask the person who runs it to set one."))
-    seat = seat_before(ctx, who)
-    if seat is None or seat.until is not None:
+    member = seat_before(ctx, who)
+    if member is None or member.until is not None:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=group.name))
-    if seat.invitation:
+    if member.invitation:
         return pending_invitations.invite_again(ctx, Invite(who=who))
-    merging.lock(tx, seat.person_id)
-    if own := delegations.list_own_accounts(tx, seat.person_id):
-        return _email_link(ctx, ctx.web, seat, own)
-    if len(groups.list_for_person(tx, seat.person_id)) > 1:
+    merging.lock(tx, member.person_id)
+    if own_accounts := delegations.list_own_accounts(tx, member.person_id):
+        return _email_link(ctx, ctx.web, member, own_accounts)
+    if len(groups.list_for_person(tx, member.person_id)) > 1:
         text = Text(
-            "A link would open other groups of {name} too. Add their email address instead.", name=seat.name
+            "A link would open other groups of {name} too. Add their email address instead.", name=member.name
         )
         raise CommandError(
-            text, buttons=(Button(Text("Add address"), Invite.path, (*seat.mark, ("window", "yes"))),)
+            text, buttons=(Button(Text("Add address"), Invite.path, (*member.mark, ("window", "yes"))),)
         )
-    offices.require_can_hand_over(ctx, seat)  # With the link, the caller could act in their name.
-    delegations.revoke(tx, seat.person_id, ctx.now)
-    account = people.add_account(tx, seat.person_id, AccountRef.for_email(ctx.generate_key()))
+    # With the link, the caller could act in their name.
+    offices.require_can_hand_over(ctx, member)
+    delegations.revoke(tx, member.person_id, ctx.now)
+    account = people.add_account(tx, member.person_id, AccountRef.for_email(ctx.generate_key()))
     delegations.add(tx, account, ctx.membership.number)
-    changes.log_member_event(ctx, "member.linked", seat.number)
-    return views.link_for(seat.name, ctx.web.way_in(account), _new_code(ctx, seat.person_id, account))
+    changes.log_member_event(ctx, "member.linked", member.number)
+    return views.link_for(member.name, ctx.web.way_in(account), _new_code(ctx, member.person_id, account))
 
 
 def _email_link(
@@ -134,72 +135,85 @@ def _bring_messages(ctx: CommandContext[UnitOfWork]) -> Reply:
     return Reply.of(Text("Private messages now come to {account}.", account=views.shown(account)))
 
 
-# With a code
+# Redeeming a code
 
 
 def _use(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
     tx, account = ctx.tx, ctx.account
-    wrong = wrong_so_far(linking.wrong_tries(tx, account), ctx.now)
-    if wrong >= MOST_WRONG:
+    failed_attempts = wrong_so_far(linking.wrong_tries(tx, account), ctx.now)
+    if failed_attempts >= MOST_WRONG:
         raise CommandError(
             Text(
                 "These were {n} wrong codes in a row. Wait ten minutes, then type {link} with your other account for a"
                 " new one.",
-                n=wrong,
+                n=failed_attempts,
                 link=Code(f"/{Link.path}"),
             )
         )
-    made, second = _understood(ctx, hash_of(command.code))
-    if made is None:
-        linking.count_try(tx, account, wrong + 1, ctx.now)
-        # The same words whether it never was, is over, or was used: nobody learns which codes there are.
+    link_code, caller_id = _understood(ctx, hash_of(command.code))
+    if link_code is None:
+        linking.count_try(tx, account, failed_attempts + 1, ctx.now)
+        # The message is the same for unknown, expired and used codes, so that it does not reveal which codes
+        # exist.
         text = Text(
             "This code is wrong or too old. For a new one, type {link} with your other account.",
             link=Code(f"/{Link.path}"),
         )
         return replace(Reply.of(text), why=ErrorCode.NOT_FOUND)
-    issuer = delegations.find_issuer(tx, made.account)
-    if issuer is not None and (second is not None or not account.is_email):
+    issuer = delegations.find_issuer(tx, link_code.account)
+    if issuer is not None and (caller_id is not None or not account.is_email):
         text = Text(
             "A code from a coordinator cannot link accounts. It only signs you in, at {address}",
             address=ctx.web.way_in() if ctx.web else "",
         )
         raise permission_denied(text)
-    doubles = _can_be_joined(ctx, made.person_id, second)
+    duplicates = _can_be_joined(ctx, link_code.person_id, caller_id)
     name = ctx.request.known.name or ctx.person.name or account.user
     if not command.confirm_:
-        first = made.account, people.name_of(tx, made.person_id), _sits_in(ctx, made.person_id)
-        return views.to_confirm(first, (account, name, _sits_in(ctx, second) if second else []), command.code)
-    before = name if second is None else people.name_of(tx, second)
-    for double in doubles:
-        memberships.end_membership(tx, double.seat_id, ctx.now)
-    merging.join(tx, made, second, account, before, ctx.now)
+        code_owner = (
+            link_code.account,
+            people.name_of(tx, link_code.person_id),
+            _sits_in(ctx, link_code.person_id),
+        )
+        return views.to_confirm(
+            code_owner, (account, name, _sits_in(ctx, caller_id) if caller_id else []), command.code
+        )
+    previous_name = name if caller_id is None else people.name_of(tx, caller_id)
+    for duplicate in duplicates:
+        memberships.end_membership(tx, duplicate.seat_id, ctx.now)
+    merging.join(tx, link_code, caller_id, account, previous_name, ctx.now)
     if issuer is not None:
         delegations.add(tx, account, issuer)
-    delivery_log.wake(tx, made.person_id, ctx.now)
+    delivery_log.wake(tx, link_code.person_id, ctx.now)
     linking.forget_tries(tx, account)
-    known = linking.list_accounts(tx, made.person_id)
-    # A thief may have sent the messages elsewhere. So the first account is told, too.
-    original = [each for each in known if linking.link_of(tx, each) is None]
-    for to in dict.fromkeys((made.account, *original)):
-        outbox.enqueue_message(tx, USED, str(account), str(ChannelRef.private(to)), ctx.now)
-    return views.joined(account, made.account, known[0])
+    accounts = linking.list_accounts(tx, link_code.person_id)
+    # A thief may have redirected private messages, so the original account is notified too.
+    original = [candidate for candidate in accounts if linking.link_of(tx, candidate) is None]
+    for recipient in dict.fromkeys((link_code.account, *original)):
+        outbox.enqueue_message(tx, USED, str(account), str(ChannelRef.private(recipient)), ctx.now)
+    return views.joined(account, link_code.account, accounts[0])
 
 
 def _understood(ctx: CommandContext[UnitOfWork], code_hash: str) -> tuple[LinkCode | None, int | None]:
-    """Whose code it is, and who uses it (None: somebody new), both locked."""
+    """Lock the code's owner and the caller, and return the valid code, if any, and the caller's person id, if any."""
     tx = ctx.tx
-    made = linking.by_code(tx, code_hash, ctx.now)
-    if made is not None:
-        merging.lock(tx, made.person_id, people.find_person_id(tx, ctx.account))
+    link_code = linking.by_code(tx, code_hash, ctx.now)
+    if link_code is not None:
+        merging.lock(tx, link_code.person_id, people.find_person_id(tx, ctx.account))
         # Two people may have used one code, or each other's, at the same moment.
-        made = linking.by_code(tx, code_hash, ctx.now)
-    return made, people.find_person_id(tx, ctx.account)
+        link_code = linking.by_code(tx, code_hash, ctx.now)
+    return link_code, people.find_person_id(tx, ctx.account)
 
 
 def _can_be_joined(ctx: CommandContext[UnitOfWork], first: int, second: int | None) -> list[Double]:
-    """Raises CommandError where one person would have two seats, or two ballots. Returns where the second seat ends without
-    a word: in groups that are closed nobody can leave any more."""
+    """Check that two people can be merged, and return their duplicate memberships in closed groups.
+
+    Nobody can leave a closed group, so those memberships are ended without asking.
+
+    Raises:
+        CommandError: The result would have two memberships in a group or two ballots in a poll, or the
+            caller's account is already linked.
+    """
     if second is None:
         return []
     if second == first:
@@ -217,50 +231,60 @@ def _can_be_joined(ctx: CommandContext[UnitOfWork], first: int, second: int | No
                 link=Code(f"/{Link.path}"),
             )
         )
-    doubles = merging.doubles(ctx.tx, first, second)
-    if living := [double.group for double in doubles if double.stage is not GroupStatus.CLOSED]:
+    duplicates = merging.doubles(ctx.tx, first, second)
+    if open_groups := [
+        duplicate.group for duplicate in duplicates if duplicate.stage is not GroupStatus.CLOSED
+    ]:
         raise CommandError(
             Text(
                 "Both accounts are members of {groups}. Leave with one of them first: {leave}",
-                groups=join_and(*living),
+                groups=join_and(*open_groups),
                 leave=Code("/member leave"),
             )
         )
     if polls := merging.two_ballots(ctx.tx, first, second):
-        named = (Text("{poll} ({group})", poll=Code(short), group=group) for short, group in polls)
+        poll_labels = (
+            Text("{poll} ({group})", poll=Code(short_id), group=group) for short_id, group in polls
+        )
         text = Text(
-            "Both accounts can vote on {polls}. Link them when that has closed.", polls=join_and(*named)
+            "Both accounts can vote on {polls}. Link them when that has closed.", polls=join_and(*poll_labels)
         )
         raise CommandError(text)
-    return doubles
+    return duplicates
 
 
 def _sits_in(ctx: CommandContext[UnitOfWork], person_id: int) -> list[str]:
     return [group.name for group in groups.list_for_person(ctx.tx, person_id)]
 
 
-# Apart again
+# Unlinking
 
 
 def unlink(ctx: CommandContext[UnitOfWork], command: Unlink) -> Reply:
-    """With what the account brought. Otherwise somebody with a stolen code could keep a seat."""
+    """Separate an account from the caller, together with the memberships that it brought.
+
+    If they stayed behind, somebody with a stolen code could keep a membership.
+    """
     tx, account = ctx.tx, command.account.account
     person_id = ctx.person.id
     assert person_id is not None
     merging.lock(tx, person_id)
-    # Both accounts may do it at the same moment.
+    # Both accounts may unlink at the same moment.
     if people.find_person_id(tx, account) != person_id:
         raise unknown_account_error(ctx, views.address(account))
-    new = merging.part(tx, person_id, command.account, ctx.now)
-    delivery_log.wake_all(tx, (person_id, new), ctx.now)
-    stays = {part.group_id for part in personal_data.parts(tx, person_id)}
-    latest = {group_id: memberships.find_latest(tx, group_id, person_id) for group_id in stays}
-    removed = [group_id for group_id, seat in latest.items() if seat is not None and seat.removed]
+    new_person_id = merging.part(tx, person_id, command.account, ctx.now)
+    delivery_log.wake_all(tx, (person_id, new_person_id), ctx.now)
+    group_ids = {part.group_id for part in personal_data.parts(tx, person_id)}
+    latest = {group_id: memberships.find_latest(tx, group_id, person_id) for group_id in group_ids}
+    removed = [group_id for group_id, member in latest.items() if member is not None and member.removed]
     if removed:
         erased_accounts.add(tx, [account], removed, ctx.generate_key(), erased=False)
-    parted = Paragraph(Text("{account} is no longer linked with you.", account=views.shown(account)))
-    if not (gone := _sits_in(ctx, new)):
-        return Reply((parted,))
+    confirmation = Paragraph(Text("{account} is no longer linked with you.", account=views.shown(account)))
+    if not (moved_groups := _sits_in(ctx, new_person_id)):
+        return Reply((confirmation,))
     return Reply(
-        (parted, Paragraph(Text("These memberships went with it: {groups}.", groups=join_and(*gone))))
+        (
+            confirmation,
+            Paragraph(Text("These memberships went with it: {groups}.", groups=join_and(*moved_groups))),
+        )
     )

@@ -1,5 +1,4 @@
-"""Who was invited and has not come, and whom no e-mail reaches. Coordinators invite them again, or correct the
-address."""
+"""Listing unanswered and bounced invitations, resending them and correcting their addresses."""
 
 from __future__ import annotations
 
@@ -24,52 +23,54 @@ from storage.session import UnitOfWork
 
 
 def show_all(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """`/member invite` alone: addresses are for coordinators."""
+    """List the invited and unreachable members when the command has no arguments.
+
+    Returns:
+        None unless the caller may invite people, because the list contains email addresses.
+    """
     if ctx.group_or_none is None or not can_use(ctx, get_signature(Invite)):
         return None
-    refused = {number for number, _ in notifications.members_not_reached(ctx.tx, ctx.group.id)}
-    here = memberships.invited(ctx.tx, ctx.group.id)
-    members = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in refused)
-    here += [seat for seat in members if seat is not None and not seat.invitation]
-    shown = [
-        views.Shown(seat, get_email_address(ctx.tx, ctx.web, seat), is_refused=seat.number in refused)
-        for seat in here
+    bounced = {number for number, _ in notifications.members_not_reached(ctx.tx, ctx.group.id)}
+    listed = memberships.invited(ctx.tx, ctx.group.id)
+    members = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in bounced)
+    listed += [member for member in members if member is not None and not member.invitation]
+    rows = [
+        views.Shown(member, get_email_address(ctx.tx, ctx.web, member), is_refused=member.number in bounced)
+        for member in listed
     ]
-    return (
-        views.listed(ctx.group.id, shown) if shown else Reply.of(Text("Everybody who was invited has come."))
-    )
+    return views.listed(ctx.group.id, rows) if rows else Reply.of(Text("Everybody who was invited has come."))
 
 
 def invite_again(ctx: CommandContext[UnitOfWork], command: Invite) -> Reply:
-    """One reminder for each address, as the first e-mail promised."""
-    seat = get_member(ctx, command.who)
-    lacks_address = invitations.lacks_address(ctx.tx, seat)
-    if not seat.invitation and not lacks_address:
+    """Invite a member at a new address, or send a reminder. Each address gets at most one reminder."""
+    member = get_member(ctx, command.who)
+    lacks_address = invitations.lacks_address(ctx.tx, member)
+    if not member.invitation and not lacks_address:
         raise CommandError(
             Text(
                 "{name} already has an account. Only they can change their email address, from their inbox.",
-                name=seat.name,
+                name=member.name,
             )
         )
     must_reach_people(ctx)
     if command.address:
-        return _change_address(ctx, seat, command.address)
+        return _change_address(ctx, member, command.address)
     if lacks_address:
-        raise invalid_argument("address", Text("{name} has no e-mail address.", name=seat.name))
-    if seat.invitation != InvitationStatus.SENT:
+        raise invalid_argument("address", Text("{name} has no e-mail address.", name=member.name))
+    if member.invitation != InvitationStatus.SENT:
         raise CommandError(
-            Text("{name} gets no more e-mails at this address. Do you know another one?", name=seat.name)
+            Text("{name} gets no more e-mails at this address. Do you know another one?", name=member.name)
         )
-    invitations.send(ctx.tx, seat.id, InvitationStatus.REMINDED, ctx.now)
-    return views.invited_again(seat.name)
+    invitations.send(ctx.tx, member.id, InvitationStatus.REMINDED, ctx.now)
+    return views.invited_again(member.name)
 
 
 def _change_address(ctx: CommandContext[UnitOfWork], seat: Member, typed: str) -> Reply:
-    """The seat waits for whoever has the new address. What somebody does elsewhere with the old one stays theirs."""
+    """Move an invitation to a new address. The owner of the old address keeps their other memberships."""
     try:
         address = mail_address(typed)
-    except ValueError as odd:
-        raise invalid_argument("address", Text("{address} is no e-mail address.", address=typed)) from odd
+    except ValueError as error:
+        raise invalid_argument("address", Text("{address} is no e-mail address.", address=typed)) from error
     invitations.attach_address(ctx, seat, address)
-    waiting, is_spent = invitations.send_some(ctx, ctx.group)
-    return sent((seat.name,), (), (), waiting if is_spent else 0, 0, is_spent=is_spent)
+    unsent_count, is_quota_spent = invitations.send_some(ctx, ctx.group)
+    return sent((seat.name,), (), (), unsent_count if is_quota_spent else 0, 0, is_spent=is_quota_spent)

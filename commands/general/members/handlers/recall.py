@@ -35,14 +35,14 @@ from storage.session import UnitOfWork
 
 REPEAT_AFTER = timedelta(days=30)
 MAX_ROLL_FOR_HALF = 100
-"""In a larger group half of all members never vote. There the usual turnout is enough."""
+"""The largest roll for which half must vote. Larger groups never reach that, so the usual quorum applies."""
 
 
 def is_implied(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
-    """Return whether removing or demoting this member shall open a recall instead.
+    """Return whether removing or demoting this member should open a recall instead.
 
-    That is so for an appointed coordinator. For an elected one, or while the members are voting on an office, the
-    command is refused and says why.
+    That is so for an appointed coordinator. For an elected one, or while the members are voting on an
+    office, the command is refused and says why.
     """
     is_appointed = offices.is_protected(ctx, seat) and not offices.has_mandate(seat, ctx.now)
     return is_appointed and not office_votes.list_pending(ctx.tx, seat.group_id) and can_propose(ctx)
@@ -59,12 +59,12 @@ def propose(ctx: CommandContext[UnitOfWork], command: Replace) -> Reply:
 
 
 def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: PersonRef | None = None) -> Reply:
-    """Open the poll.
+    """Open a poll to recall an office holder or to add a coordinator.
 
     Args:
-        call: The proposer, in the group.
+        ctx: The proposer's context.
         holder: The office holder, or None to add a coordinator.
-        by: The successor, or None for the proposer.
+        nominee: The successor, or None for the proposer.
 
     Raises:
         CommandError: There is no such office, the successor cannot take it, or the question was asked recently.
@@ -92,14 +92,20 @@ def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: Pers
         people=tuple(filter(None, (recall.successor, recall.holder))),
         needs_half=len(roll.voters) + roll.reserved.total() <= MAX_ROLL_FOR_HALF,
     )
-    for seat in filter(None, (holder, successor)):
-        if seat.id != proposer.id:
-            _notify_party(ctx, poll, seat)
-    decide = Text(
+    for member in filter(None, (holder, successor)):
+        if member.id != proposer.id:
+            _notify_party(ctx, poll, member)
+    deadline_note = Text(
         "Members vote until {closes}. Nothing changes before then.", closes=ShortDateTime(poll.closes_at)
     )
-    back = make_inverse_buttons("poll withdraw", *group.mark, ("poll", poll.key))
-    return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), Paragraph(decide), ButtonRow(back)))
+    undo_buttons = make_inverse_buttons("poll withdraw", *group.mark, ("poll", poll.key))
+    return Reply(
+        (
+            StatusLine(Text("Posted:"), verbatim(poll.question)),
+            Paragraph(deadline_note),
+            ButtonRow(undo_buttons),
+        )
+    )
 
 
 def _notify_party(ctx: CommandContext[UnitOfWork], poll: PollBase, seat: Member) -> None:
@@ -143,16 +149,16 @@ def _get_successor(
     ctx: CommandContext[UnitOfWork], by: PersonRef | None, proposer: Member, roll: Roll
 ) -> Member:
     """Return the successor's membership. It may have ended, if they are still on the roll."""
-    seat: Member | None = proposer
+    member: Member | None = proposer
     if by is not None:
-        seat = memberships.find_latest(ctx.tx, ctx.group.id, by.person_id) if by.person_id else None
-    if seat is None or (seat.until is not None and not roll.includes(seat.number)):
-        seat = get_member(ctx, by)
-    if seat.expected or not _can_take_office(seat, is_on_roll=roll.includes(seat.number)):
+        member = memberships.find_latest(ctx.tx, ctx.group.id, by.person_id) if by.person_id else None
+    if member is None or (member.until is not None and not roll.includes(member.number)):
+        member = get_member(ctx, by)
+    if member.expected or not _can_take_office(member, is_on_roll=roll.includes(member.number)):
         raise invalid_argument(
-            "by", Text("{name} does not take part now. Name somebody else.", name=seat.name)
+            "by", Text("{name} does not take part now. Name somebody else.", name=member.name)
         )
-    return seat
+    return member
 
 
 def _can_take_office(seat: Member, *, is_on_roll: bool) -> bool:
@@ -182,13 +188,13 @@ def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None
             text = Text("You have already proposed a change of office. Wait until that poll is over.")
             raise CommandError(text, buttons=show)
     last = consequences.last_about(ctx.tx, office_votes.RECALL, subject)
-    if last is None or last.ended_at is None or ctx.now >= (again := last.ended_at + REPEAT_AFTER):
+    if last is None or last.ended_at is None or ctx.now >= (allowed_at := last.ended_at + REPEAT_AFTER):
         return
     if last.state == "closed" or (
         last.opener == ctx.membership.number and not opening.was_undone(ctx.tx, last)
     ):
         raise CommandError(
-            Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(again))
+            Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(allowed_at))
         )
 
 
@@ -210,11 +216,11 @@ def carry_out(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) ->
     is_on_roll = voter_rolls.by_number(tx, poll.id, successor.number) is not None
     can_succeed = _can_take_office(successor, is_on_roll=is_on_roll)
     if not can_succeed and (holder is None or memberships.is_last_coordinator(tx, holder)):
-        again = make_button(
+        retry_button = make_button(
             Text("Ask again"), Replace.path, recall.group_id, who=f"#{recall.holder}", window="yes"
         )
         text = Text("The person who was to follow has left. Ask again with another name.")
-        raise CommandError(text, buttons=(again,) if holder else ())
+        raise CommandError(text, buttons=(retry_button,) if holder else ())
     if holder is not None:
         elections.forfeit_vacancies(tx, recall.group_id, holder.number, recall.role.value)
         if offices.vote_out(ctx, holder, recall.role, recall.until):
@@ -222,18 +228,20 @@ def carry_out(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) ->
         elections.settle_place(tx, recall.group_id, holder.number)
     if can_succeed and successor.role.rank <= recall.role.rank:
         _reinstate(ctx, successor)
-        until = recall.until if recall.until and recall.until > ctx.now else None
+        term_ends_at = recall.until if recall.until and recall.until > ctx.now else None
         if successor.role is recall.role and offices.holds_office(successor):
-            until = successor.term_until
-        offices.change_office(ctx, successor, Office(recall.role, until, successor.votes or is_on_roll), poll)
+            term_ends_at = successor.term_until
+        offices.change_office(
+            ctx, successor, Office(recall.role, term_ends_at, successor.votes or is_on_roll), poll
+        )
         _log_change(ctx, poll, successor)
-    ctx.emit(MembersChanged(tuple(seat.number for seat in (holder, successor) if seat)))
+    ctx.emit(MembersChanged(tuple(member.number for member in (holder, successor) if member)))
 
 
 def _find_latest_seat(ctx: CommandContext[UnitOfWork], number: int) -> Member | None:
     """Return the newest membership of the person who was this participant."""
-    seat = memberships.find_latest_by_number(ctx.tx, ctx.group.id, number)
-    return seat and (memberships.find_latest(ctx.tx, ctx.group.id, seat.person_id) or seat)
+    member = memberships.find_latest_by_number(ctx.tx, ctx.group.id, number)
+    return member and (memberships.find_latest(ctx.tx, ctx.group.id, member.person_id) or member)
 
 
 def _reinstate(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
@@ -245,14 +253,14 @@ def _reinstate(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
     memberships.give_back(ctx.tx, seat.id)
     row = memberships.get_row(ctx.tx, seat.id)
     row.held_by, row.lost_role, row.gone_at = "", False, None
-    about = audit.NewEntity(seat.group_id, f"#{seat.number}")
-    audit.log_event(ctx, "member.returned", about, {"participant": seat.number}, by=None)
+    subject = audit.NewEntity(seat.group_id, f"#{seat.number}")
+    audit.log_event(ctx, "member.returned", subject, {"participant": seat.number}, by=None)
 
 
 def _log_change(ctx: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
-    seat = memberships.find_member(ctx.tx, before.id) or before
-    facts = {"participant": seat.number, "poll": poll.short, **Office.of(seat).facts}
-    about = audit.NewEntity(seat.group_id, f"#{seat.number}")
-    entry = audit.log_event(ctx, "member.replaced", about, facts, by=None)
-    offices.announce(ctx, entry)
-    change_notices.add_change_notice(ctx, entry, poll.question, [seat.person_id])
+    member = memberships.find_member(ctx.tx, before.id) or before
+    facts = {"participant": member.number, "poll": poll.short, **Office.of(member).facts}
+    subject = audit.NewEntity(member.group_id, f"#{member.number}")
+    seq = audit.log_event(ctx, "member.replaced", subject, facts, by=None)
+    offices.announce(ctx, seq)
+    change_notices.add_change_notice(ctx, seq, poll.question, [member.person_id])

@@ -1,5 +1,4 @@
-"""`/member remove`: ends the membership of one or several people. For those who never belonged here, also what they did
-in open polls."""
+"""Removing and reinstating members. The votes of people who never belonged can be voided too."""
 
 from __future__ import annotations
 
@@ -35,135 +34,150 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 LATELY = timedelta(days=30)
-"""For so long the votes of somebody who let themselves in can be taken out."""
+"""How long after somebody joined without approval their votes can be voided."""
 
 
 def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
-    if isinstance(command.who, UserGroup) and (words := ctx.emit(RoleMappingRemoved(command.who))):
-        return Reply(tuple(map(Paragraph, words)))
-    leaving = _meant(ctx, command)
-    if len(leaving) == 1 and recall.is_implied(ctx, leaving[0]):
-        return recall.open_recall(ctx, leaving[0])
-    for seat in leaving:
-        offices.require_can_remove(ctx, seat)
+    """Remove members, or the mapping of a platform role. Removing an appointed coordinator opens a recall instead.
+
+    A reason is required, and removing several people needs confirmation. The removal can be undone unless
+    their posts are cancelled or their votes voided.
+    """
+    if isinstance(command.who, UserGroup) and (texts := ctx.emit(RoleMappingRemoved(command.who))):
+        return Reply(tuple(map(Paragraph, texts)))
+    members = _meant(ctx, command)
+    if len(members) == 1 and recall.is_implied(ctx, members[0]):
+        return recall.open_recall(ctx, members[0])
+    for member in members:
+        offices.require_can_remove(ctx, member)
     if not command.reason:
         raise FormRequired(Remove.path)
     if command.never:
-        _must_be_strangers(leaving, ctx.now)
-    if len(leaving) > 1 and not command.sure:
-        return views.confirm_removal(ctx.group, leaving, command.reason, _save_draft(ctx, command, leaving))
-    final = command.never or command.cancel
-    for seat in leaving:
-        if seat.until is not None:
+        _must_be_strangers(members, ctx.now)
+    if len(members) > 1 and not command.sure:
+        return views.confirm_removal(ctx.group, members, command.reason, _save_draft(ctx, command, members))
+    is_final = command.never or command.cancel
+    for member in members:
+        if member.until is not None:
             continue
-        changes.end_membership(ctx, seat, command.reason, until_gone=timedelta() if final else UNDO_PERIOD)
-        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
-    numbers = tuple(seat.number for seat in leaving)
-    ctx.emit(MembersRemoved(participants=numbers, never=command.never, cancels=command.cancel))
-    back = () if final else make_undo_buttons(ctx, Remove, seats=[seat.id for seat in leaving])
-    removed = views.removed(leaving, command.reason, back)
+        changes.end_membership(
+            ctx, member, command.reason, until_gone=timedelta() if is_final else UNDO_PERIOD
+        )
+        delivery_log.wake(ctx.tx, member.person_id, ctx.now)
+    participants = tuple(member.number for member in members)
+    ctx.emit(MembersRemoved(participants=participants, never=command.never, cancels=command.cancel))
+    undo_buttons = () if is_final else make_undo_buttons(ctx, Remove, seats=[member.id for member in members])
+    reply = views.removed(members, command.reason, undo_buttons)
     if not command.never:
-        return removed
-    subject = "/".join(map(str, (ctx.group.id, ctx.membership.number, *numbers)))
-    for home in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, NEVER_BELONGED, subject, home, ctx.now)
-    closed = ctx.registry.within(ctx, "removed members", numbers)
-    return replace(removed, blocks=(*removed.blocks, *closed.blocks))
+        return reply
+    subject = "/".join(map(str, (ctx.group.id, ctx.membership.number, *participants)))
+    for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_message(ctx.tx, NEVER_BELONGED, subject, channel, ctx.now)
+    poll_reply = ctx.registry.within(ctx, "removed members", participants)
+    return replace(reply, blocks=(*reply.blocks, *poll_reply.blocks))
 
 
 def _save_draft(ctx: CommandContext[UnitOfWork], command: Remove, leaving: Sequence[Member]) -> str:
     """Save the command with the people whom it means now, for the button that confirms it."""
-    given = {
+    arguments = {
         GROUP: f"{KEY_MARK}{ctx.group.id}",
-        "who": KEY_MARK + "|".join(f"#{seat.number}" for seat in leaving),
+        "who": KEY_MARK + "|".join(f"#{member.number}" for member in leaving),
         "reason": command.reason,
         **{name: "yes" for name, is_set in (("cancel", command.cancel), ("never", command.never)) if is_set},
     }
     key = ctx.generate_key()
-    ctx.tx.keep_draft(key, Draft(str(ctx.account), Remove.path, given), ctx.now)
+    ctx.tx.keep_draft(key, Draft(str(ctx.account), Remove.path, arguments), ctx.now)
     return key
 
 
 def undo_removal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """Reinstate everybody whom one command removed."""
-    removed = [seat for seat_id in before["seats"] if (seat := memberships.find_member(ctx.tx, seat_id))]
+    removed = [
+        member
+        for membership_id in before["seats"]
+        if (member := memberships.find_member(ctx.tx, membership_id))
+    ]
     return restore(ctx, Restore(who=tuple(removed)))
 
 
 def restore(ctx: CommandContext[UnitOfWork], command: Restore) -> Reply:
-    """As if they had never been removed."""
-    for seat in command.who:
-        if memberships.find_by_number(ctx.tx, ctx.group.id, seat.number) is not None:
-            raise CommandError(Text("{name} is a member already.", name=seat.name))
-    for seat in command.who:
-        offices.restore_membership(ctx, seat, changes.log_member_event(ctx, "member.returned", seat.number))
-        outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(seat.id))
-    ctx.emit(MembersChanged(tuple(seat.number for seat in command.who)))
-    return views.restored([seat.name for seat in command.who])
+    """Restore removed members' memberships as if they had never been removed."""
+    for member in command.who:
+        if memberships.find_by_number(ctx.tx, ctx.group.id, member.number) is not None:
+            raise CommandError(Text("{name} is a member already.", name=member.name))
+    for member in command.who:
+        offices.restore_membership(
+            ctx, member, changes.log_member_event(ctx, "member.returned", member.number)
+        )
+        outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id))
+    ctx.emit(MembersChanged(tuple(member.number for member in command.who)))
+    return views.restored([member.name for member in command.who])
 
 
 def _meant(ctx: CommandContext[UnitOfWork], command: Remove) -> list[Member]:
-    """The seats of those who are named. Of a user group, its members here."""
+    """Return the named members, or those people in a named user group who are members."""
     if isinstance(command.who, UserGroup):
-        named = [each for each in everybody(ctx, command.who, []) if each.person_id is not None]
-        found = [memberships.find_latest(ctx.tx, ctx.group.id, each.person_id or 0) for each in named]
-        sitting = [seat for seat in found if seat is not None and seat.until is None]
-        if not sitting:
+        named = [person for person in everybody(ctx, command.who, []) if person.person_id is not None]
+        latest = [memberships.find_latest(ctx.tx, ctx.group.id, person.person_id or 0) for person in named]
+        current = [member for member in latest if member is not None and member.until is None]
+        if not current:
             raise not_found(Text("Nobody in {user_group} is a member here.", user_group=command.who.name))
-        return sitting
-    who = command.who if isinstance(command.who, tuple) else (command.who,)
-    each_once = {seat.id: seat for seat in (_seat(ctx, each, never=command.never) for each in who)}
-    if ctx.membership.id in each_once:
+        return current
+    persons = command.who if isinstance(command.who, tuple) else (command.who,)
+    members_by_id = {
+        member.id: member for member in (_seat(ctx, person, never=command.never) for person in persons)
+    }
+    if ctx.membership.id in members_by_id:
         raise invalid_argument("who", Text("This is you."))
-    return [*each_once.values()]
+    return [*members_by_id.values()]
 
 
 def _seat(ctx: CommandContext[UnitOfWork], who: PersonRef, *, never: bool) -> Member:
-    """What somebody did who is removed already can still be taken out."""
+    """Return a person's membership. One that was already removed can be included, so that its votes can be voided."""
     if never and who.seat_id is None and who.person_id is not None:
-        seat = memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
-        if seat is not None and seat.removed:
-            return seat
+        member = memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
+        if member is not None and member.removed:
+            return member
     return get_member(ctx, who)
 
 
 def _let_themselves_in(seat: Member, at: datetime) -> bool:
-    alone = seat.arrival in (JoinMethod.JOINED, JoinMethod.FOUNDER) and seat.number != 1
-    return alone and at - seat.since < LATELY
+    joined_unreviewed = seat.arrival in (JoinMethod.JOINED, JoinMethod.FOUNDER) and seat.number != 1
+    return joined_unreviewed and at - seat.since < LATELY
 
 
 def _must_be_strangers(leaving: Sequence[Member], at: datetime) -> None:
-    """Raises CommandError. Nobody's votes are taken out because somebody does not like them."""
-    for seat in leaving:
-        if not _let_themselves_in(seat, at):
+    """Check that all these members joined recently without approval, so that unwelcome votes cannot be voided."""
+    for member in leaving:
+        if not _let_themselves_in(member, at):
             text = Text(
                 "The votes of {name} stay. Only new people who joined by themselves can lose theirs.",
-                name=seat.name,
+                name=member.name,
             )
             raise invalid_argument("never", text)
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Names who is removed, and asks why. That they never belonged here is only offered where it can be."""
+    """Name the member in the form and require a reason. Voiding their votes is offered only where it is allowed."""
     form = form.map_fields(lambda field: replace(field, required=field.required or field.name == "reason"))
-    who = known.get("who")
-    if not isinstance(who, PersonRef):
+    person = known.get("who")
+    if not isinstance(person, PersonRef):
         return form
-    seat = get_member(ctx, who)
-    ticks = [Suggestion("cancel", Text("Cancel what {name} posted", name=seat.name))]
-    is_stranger = _let_themselves_in(seat, ctx.now)
-    if is_stranger:
-        ticks.append(Suggestion("never", Text("{name} never belonged here", name=seat.name)))
-    named = form.map_fields(
+    member = get_member(ctx, person)
+    checkboxes = [Suggestion("cancel", Text("Cancel what {name} posted", name=member.name))]
+    can_void = _let_themselves_in(member, ctx.now)
+    if can_void:
+        checkboxes.append(Suggestion("never", Text("{name} never belonged here", name=member.name)))
+    adapted = form.map_fields(
         lambda field: (
             replace(
                 field,
-                name="+" + "+".join(tick.value for tick in ticks),
-                choices=tuple(ticks),
-                hint=field.hint if is_stranger else None,
+                name="+" + "+".join(checkbox.value for checkbox in checkboxes),
+                choices=tuple(checkboxes),
+                hint=field.hint if can_void else None,
             )
             if field.name == "+cancel+never"
             else field
         )
     )
-    return replace(named, title=Text("Remove {name}", name=seat.name))
+    return replace(adapted, title=Text("Remove {name}", name=member.name))

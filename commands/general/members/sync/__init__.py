@@ -1,15 +1,26 @@
-"""The place where a group meets: who comes and goes there, and where it is."""
+"""Member sync: applying a platform's changes to people, roles and channels to the groups there."""
 
 from __future__ import annotations
-
 from bot.framework import hooks
 from bot.framework.events import MembersChanged
-from bot.framework.feature import Feature, Handler, Job, Lookup
-from bot.framework.member_events import PersonSeen, RoleMappingAdded, RoleMappingRemoved, StakeholderChosen
+from bot.framework.feature import Feature
+from bot.framework.feature import Handler
+from bot.framework.feature import Job
+from bot.framework.feature import Lookup
+from bot.framework.member_events import PersonSeen
+from bot.framework.member_events import RoleMappingAdded
+from bot.framework.member_events import RoleMappingRemoved
+from bot.framework.member_events import StakeholderChosen
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.members.sync import commands, jobs, lookup, notifications, summaries
-from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
+from commands.general.members.sync import commands
+from commands.general.members.sync import jobs
+from commands.general.members.sync import lookup
+from commands.general.members.sync import notifications
+from commands.general.members.sync import summaries
+from commands.general.members.sync.handlers import changed_ids
+from commands.general.members.sync.handlers import presence
+from commands.general.members.sync.handlers import role_mappings
 from storage.members import role_mappings as mapping_storage
 from storage.members import sync_state
 from storage.session import UnitOfWork
@@ -28,8 +39,10 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(Job(commands.END_MEMBERSHIP_JOB, commands.GONE, jobs.end_lapsed_membership),),
     entities=(
-        Lookup(commands.GONE, lookup.find_gone, lambda ctx, typed, suits: ()),
-        Lookup(commands.ROLE, lookup.find, lambda ctx, typed, suits: (), lambda role: str(role.mark)),
+        Lookup(commands.GONE, lookup.find_gone, lambda ctx, text, is_eligible: ()),
+        Lookup(
+            commands.ROLE, lookup.find, lambda ctx, text, is_eligible: (), lambda mapping: str(mapping.platform_role_id)
+        ),
     ),
     listeners={
         MembersChanged: presence.members_changed,

@@ -1,4 +1,4 @@
-"""What a platform tells of a place and its people: commands that it gives by itself, as time gives those of timers."""
+"""Declarations of the member sync commands. Platforms invoke all but the last to report changes."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ END_MEMBERSHIP_JOB: Final = "place ended"
 
 
 GONE = "gone member"
-"""The kind of record that the seat is of somebody who left the channel."""
+"""The entity kind of a member who has left the channel or lost their platform role."""
 ROLE = "deleted role"
-"""The kind of record that a role is which somebody deleted on its platform."""
+"""The entity kind of a role mapping whose role was deleted on its platform."""
 AT_ONCE = 400
-"""New ids of people that a platform tells in one answer."""
+"""The number of changed account ids that a platform reports at once."""
 
 
 class Seen(Command):
-    """Where is the place of the request, and who is its `known.sighting`."""
+    """A report of a member's status. The request carries the status and the channel that it applies to."""
 
     path = "place seen"
     description = Text("Somebody left a channel, or is back")

@@ -13,6 +13,6 @@ from storage.session import UnitOfWork
 def end_lapsed_membership(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
     """End the membership of somebody who has not returned to the workspace, so that others take over their work."""
     people.lock_group(ctx.tx, seat.group_id)
-    there = within(ctx, seat.group_id)
-    offices.end_membership(there, seat, log_member_event(there, "place.ended", seat))
-    there.emit(MemberLeft(seat.number))
+    group_ctx = within(ctx, seat.group_id)
+    offices.end_membership(group_ctx, seat, log_member_event(group_ctx, "place.ended", seat))
+    group_ctx.emit(MemberLeft(seat.number))

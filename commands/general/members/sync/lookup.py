@@ -1,4 +1,4 @@
-"""Module."""
+"""Finding deactivated members and deleted platform roles."""
 
 from __future__ import annotations
 
@@ -12,17 +12,25 @@ from storage.session import UnitOfWork
 
 
 def find_gone(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
-    """By the id of the seat, as timers name it."""
-    seat = memberships.find_member(ctx.tx, int(typed)) if typed.isdecimal() else None
-    if seat is None or seat.gone_at is None or seat.until is not None:
+    """Return a deactivated member by membership id, which is how jobs refer to them.
+
+    Raises:
+        CommandError: The member is active again, or the membership has ended.
+    """
+    member = memberships.find_member(ctx.tx, int(typed)) if typed.isdecimal() else None
+    if member is None or member.gone_at is None or member.until is not None:
         raise not_found(Text("This person is not gone."))
-    return seat
+    return member
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> RoleMapping:
-    """A role that was deleted, by its id or its name."""
-    known = (mark for mark in role_mappings.list_for_group(ctx.tx, ctx.group.id) if mark.gone)
-    found = next((mark for mark in known if typed in (mark.mark, mark.name)), None)
-    if found is None:
+    """Return the mapping of a deleted platform role by the role's id or name.
+
+    Raises:
+        CommandError: The group has no such mapping.
+    """
+    deleted = (mapping for mapping in role_mappings.list_for_group(ctx.tx, ctx.group.id) if mapping.gone)
+    match = next((mapping for mapping in deleted if typed in (mapping.mark, mapping.name)), None)
+    if match is None:
         raise not_found(Text("No role of this group was deleted."))
-    return found
+    return match

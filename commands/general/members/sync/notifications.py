@@ -1,4 +1,4 @@
-"""What coordinators hear of members who are gone, and facilitators of coordinators who are."""
+"""Inbox items about deactivated members, deleted roles and groups without a coordinator."""
 
 from __future__ import annotations
 
@@ -16,58 +16,61 @@ from storage.members import role_mappings, sync_state
 from storage.session import UnitOfWork
 
 NAMED = 5
-"""People whose names are told. More are counted."""
+"""The number of people who are named. Any others are counted."""
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For all groups that the person coordinates, or has to coordinate now."""
+    """Yield the items of all groups in which the caller is a coordinator or an acting coordinator."""
     assert ctx.person.id is not None, "somebody for whom things can wait"
-    led = {mine.id: mine.name for mine in groups.list_for_person(ctx.tx, ctx.person.id) if mine.coordinates}
+    group_names = {
+        group.id: group.name for group in groups.list_for_person(ctx.tx, ctx.person.id) if group.coordinates
+    }
     for group_id, name in sync_state.stands_in(ctx.tx, ctx.person.id):
         manage = make_button(Text("Manage group"), "manage", group_id)
         yield InboxItem(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
-        led[group_id] = name
-    here = ctx.group_or_none
-    for group_id, name in led.items():
-        elsewhere = "" if here and here.id == group_id else name
-        yield from _gone(ctx.tx, group_id, elsewhere)
-        yield from _deleted(ctx.tx, group_id, elsewhere)
+        group_names[group_id] = name
+    current_group = ctx.group_or_none
+    for group_id, name in group_names.items():
+        other_group_name = "" if current_group and current_group.id == group_id else name
+        yield from _gone(ctx.tx, group_id, other_group_name)
+        yield from _deleted(ctx.tx, group_id, other_group_name)
 
 
 def _gone(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
-    """One line for all who left, and one for all who lost their role."""
-    everybody = sync_state.gone(tx, group_id)
+    """Yield one item for all who left the channel, and one for all who lost their platform role."""
+    deactivated = sync_state.gone(tx, group_id)
     for lost_role in (False, True):
-        gone = [each for each in everybody if each.lost_role is lost_role]
-        if not gone:
+        members = [member for member in deactivated if member.lost_role is lost_role]
+        if not members:
             continue
-        left = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(gone))
+        headline = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(members))
         if lost_role:
-            left = Plural("{n} member lost their role:", "{n} members lost their role:", n=len(gone))
-        told = phrases.join_lines(
+            headline = Plural("{n} member lost their role:", "{n} members lost their role:", n=len(members))
+        text = phrases.join_lines(
             Text(
                 "{left} {names}.",
-                left=Bold(left),
-                names=list_with_overflow([each.name for each in gone], NAMED),
+                left=Bold(headline),
+                names=list_with_overflow([member.name for member in members], NAMED),
             ),
             Text("They cannot read or vote until they are back."),
         )
-        who = "|".join(f"#{each.number}" for each in gone)
+        participants = "|".join(f"#{member.number}" for member in members)
         show = make_button(Text("Show members"), "member list", group_id)
-        remove = make_button(Text("Remove them"), "member remove", group_id, who=who)
+        remove = make_button(Text("Remove them"), "member remove", group_id, who=participants)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
-        yield InboxItem(phrases.with_group_name(elsewhere, told), (show, remove), key=key, page=show)
+        yield InboxItem(phrases.with_group_name(elsewhere, text), (show, remove), key=key, page=show)
 
 
 def _deleted(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
-    """Roles that somebody deleted on their platform."""
     for role in role_mappings.gone(tx, group_id):
-        gone = Text("{role} is gone.", role=role.name)
+        headline = Text("{role} is gone.", role=role.name)
         members = Plural("Its {n} member can still vote.", "Its {n} members can still vote.", n=role.members)
-        told: LazyText = Text("{gone} {members}", gone=Bold(gone), members=members) if role.members else gone
+        text: LazyText = (
+            Text("{gone} {members}", gone=Bold(headline), members=members) if role.members else headline
+        )
         choose = make_button(Text("Choose a role"), "place role", group_id, old=role.key)
         yield InboxItem(
-            phrases.with_group_name(elsewhere, told),
+            phrases.with_group_name(elsewhere, text),
             (choose,),
             key=f"role {role.key}",
             page=buttons.make_members_button(group_id),

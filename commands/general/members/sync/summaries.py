@@ -1,4 +1,4 @@
-"""Module."""
+"""Digest lines about memberships that have lapsed."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from storage.session import UnitOfWork
 
 
 def ended(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For coordinators, weekly: how many did not come back."""
-    number = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
-    if context.coordinates and number:
+    """Yield a line for coordinators that counts the memberships which ended after a month of deactivation."""
+    count = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
+    if context.coordinates and count:
         text = Plural(
             "{n} person was gone for a month, and is no longer a member.",
             "{n} people were gone for a month, and are no longer members.",
-            n=number,
+            n=count,
         )
         yield SummaryItem(context.now, text, urgent=True)

@@ -1,0 +1,1 @@
+"""Rendering of members, invitations and linked accounts."""

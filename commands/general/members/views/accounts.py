@@ -1,4 +1,4 @@
-"""What people see of linking accounts: the code, what will be joined, what was."""
+"""Rendering of link codes, sign-in links and linked accounts."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from commands.general.members.views.members import NONE
 LINK, UNLINK = "member link", "member unlink"
 MINUTES = int(CODE_LIFE.total_seconds() // 60)
 _HERE = ButtonRow((Button(Text("Get them here"), LINK, (("messages", "yes"),)),))
-"""Below where private messages go."""
+"""The button that redirects private messages to the current account."""
 
 
 _SECRET = Text("Give it to nobody: it lets people act as you.")
@@ -23,21 +23,25 @@ _AGAIN = Paragraph(Text("You have seen the code already. For a new one: {link}",
 
 
 def address(account: AccountRef) -> str:
-    """An account as it is shown and typed: `slack/T1/U2`, `discord/5`."""
+    """Return an account as it is shown and typed, such as `slack/T1/U2` or `discord/5`."""
     return "/".join(part for part in (account.platform, account.space, account.user) if part)
 
 
 def shown(account: AccountRef) -> Code:
+    """Return an account's address in code style."""
     return Code(address(account))
 
 
 def addresses(accounts: Sequence[AccountRef]) -> TextArg:
+    """Return the addresses of several accounts as a list in a sentence."""
     return join_and(*map(shown, accounts))
 
 
 def made(code: str, accounts: Sequence[AccountRef], browser: str) -> Reply:
-    """The code is told once. People who ask again get another one. `browser` is the page where one types it, if there
-    is one."""
+    """Render a new link code for a chat. It is shown only once.
+
+    `sign_in_url` is the page where the code can also be entered, or "" if there is none.
+    """
     sentences: list[LazyText] = [
         Text(
             "Type {line} with your other account within {minutes} minutes. In Slack: {slack}",
@@ -51,24 +55,24 @@ def made(code: str, accounts: Sequence[AccountRef], browser: str) -> Reply:
         sentences.append(Text("On a phone without an app, type it at {address}.", address=browser))
     blocks: list[Block] = [Heading(Text("Your code: {code}", code=Code(code))), *map(Paragraph, sentences)]
     if len(accounts) > 1:
-        where = Text(
+        account_note = Text(
             "Your accounts: {accounts}. Private messages go to the first.", accounts=addresses(accounts)
         )
-        blocks += (Paragraph(where), _HERE)
+        blocks += (Paragraph(account_note), _HERE)
     return Reply(tuple(blocks), instead=(_AGAIN,))
 
 
 def made_on_page(code: str) -> Reply:
-    """For somebody in a browser who has an account in a chat, too: that is where one types it."""
-    send = Text(
+    """Render a new link code for a browser, with the commands to type in Slack and Discord."""
+    instructions = Text(
         "Send this there within {minutes} minutes. You stay one member, with one vote.", minutes=MINUTES
     )
     lines = ((Text("Slack"), f"/wg {LINK} {code}"), (Text("Discord"), f"/{LINK} {code}"))
     return Reply(
         (
             Heading(Text("Use Slack or Discord, too")),
-            Paragraph(send),
-            *(Quote(Text("{line}", line=Code(line)), chat, copied=True) for chat, line in lines),
+            Paragraph(instructions),
+            *(Quote(Text("{line}", line=Code(line)), platform, copied=True) for platform, line in lines),
             Paragraph(_SECRET),
         ),
         instead=(_AGAIN,),
@@ -76,7 +80,7 @@ def made_on_page(code: str) -> Reply:
 
 
 def link_for(name: str, link: str, code: str) -> Reply:
-    """For a coordinator, to be passed on. It is told once."""
+    """Render a sign-in link and code that a coordinator passes on to a member. They are shown only once."""
     sentences = (
         Text("Send this link to {name}, and to nobody else. It works for 30 days.", name=name),
         verbatim(link),
@@ -93,40 +97,42 @@ def link_for(name: str, link: str, code: str) -> Reply:
         ),
         Text("To vote in elections and recalls, {name} needs an email address or a chat account.", name=name),
     )
-    again = Text("You were given the link already. Make a new one if you lost it.")
-    return Reply(tuple(map(Paragraph, sentences)), instead=(Paragraph(again),))
+    already_shown = Text("You were given the link already. Make a new one if you lost it.")
+    return Reply(tuple(map(Paragraph, sentences)), instead=(Paragraph(already_shown),))
 
 
 Side = tuple[AccountRef, str, Sequence[str]]
-"""One of two accounts that are to be one person's: what its person is called, and the groups they sit in."""
+"""An account, its person's name, and the names of their groups."""
 
 
 def to_confirm(first: Side, second: Side, code: str) -> Reply:
-    """Before anything happens."""
-    sides: list[tuple[LazyText, LazyText]] = []
+    """Render the question whether two accounts should be linked. The first keeps its name and settings."""
+    rows: list[tuple[LazyText, LazyText]] = []
     for account, name, groups in (first, second):
-        members = Text("{groups}", groups=join_and(*groups)) if groups else NONE
-        sides.append(
-            (verbatim(address(account)), Text("{name}. Member of: {groups}", name=name, groups=members))
+        group_list = Text("{groups}", groups=join_and(*groups)) if groups else NONE
+        rows.append(
+            (verbatim(address(account)), Text("{name}. Member of: {groups}", name=name, groups=group_list))
         )
-    one = Text(
+    explanation = Text(
         "You will be one member with one vote in each group. Your name and settings come from {account}.",
         account=shown(first[0]),
     )
-    join = Button(Text("Join them"), LINK, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY)
+    confirm_button = Button(
+        Text("Join them"), LINK, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY
+    )
     return Reply(
         (
             Heading(Text("Join these two accounts?")),
-            FieldList(tuple(sides)),
-            Paragraph(one),
+            FieldList(tuple(rows)),
+            Paragraph(explanation),
             Paragraph(Text("Do this only if both accounts are yours. You can undo it.")),
-            ButtonRow((join,)),
+            ButtonRow((confirm_button,)),
         )
     )
 
 
 def joined(account: AccountRef, first: AccountRef, messages_to: AccountRef) -> Reply:
-    """`messages_to`: where private messages go."""
+    """Render the reply that two accounts are linked, and which account receives private messages."""
     linked = Text(
         "{account} and {first} are linked. To undo: {unlink}",
         account=shown(account),
@@ -138,7 +144,7 @@ def joined(account: AccountRef, first: AccountRef, messages_to: AccountRef) -> R
 
 
 def code_used(account: AccountRef, name: str) -> tuple[Block, ...]:
-    """To the account whose code was used."""
+    """Render the notice to the issuing account that its code was used, with a button to unlink."""
     text = Text(
         "{name} used your code: {account} is linked with you. If that was not you, undo it.",
         name=name,

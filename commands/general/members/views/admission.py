@@ -1,4 +1,4 @@
-"""What coordinators see of people who want to join, and what these people read."""
+"""Rendering of requests to join, for coordinators and for the people who ask."""
 
 from __future__ import annotations
 
@@ -17,11 +17,14 @@ from storage.groups.groups import JoinedGroup
 from storage.members.memberships import Member
 
 LISTED = 10
-"""People on the list of those who wait, each with buttons."""
+"""The number of requests that are listed with their buttons."""
 
 
 def asked_to_let_in(coordinators: Sequence[str], waits: LazyText | None, *, can_read: bool) -> Reply:
-    """To the one who waits. `waits`: what they read of the thing that made them join."""
+    """Render the reply that the coordinators were asked to approve the caller.
+
+    `deferred_note` says what becomes of the command that led them to join, if there was one.
+    """
     asked = Plural(
         "{names} is asked to let you in.",
         "{names} are asked to let you in.",
@@ -33,35 +36,46 @@ def asked_to_let_in(coordinators: Sequence[str], waits: LazyText | None, *, can_
     return Reply.of(Text("{asked} Until then you can read.", asked=asked) if can_read else asked)
 
 
-# To coordinators
+# For coordinators
 
 
 def waits(group: str, seat: Member, address: str, listed: Member | None, together: int = 0) -> InboxItem:
-    """Somebody wants to join; or has joined, and is called like somebody on the list, where they are `listed`. `group`
-    is empty where it is plain. `address`: their e-mail address, if they come by the web. So many asked `together`."""
-    give = Button(Text("Give this seat"), "member confirm", (*seat.mark, ("seat", "yes")))
+    """Render the inbox item for a person who wants to join, or who has joined under a listed person's name.
+
+    Args:
+        group_name: The group's name, or "" if it is obvious.
+        member: The newcomer.
+        address: Their email address, or "" if they have none.
+        listed: The unclaimed membership with the same name, if any.
+        related_count: How many people asked from the same network today.
+    """
+    claim_button = Button(Text("Give this seat"), "member confirm", (*seat.mark, ("seat", "yes")))
     decline = (*seat.mark, ("decline", "yes"))
-    who = _who(group, seat, address)
+    description = _who(group, seat, address)
     if together > 1:
-        who = join_lines(who, Text("{n} people asked from one connection today.", n=together))
-    keep_out, page = (
+        description = join_lines(description, Text("{n} people asked from one connection today.", n=together))
+    decline_button, page = (
         Button(Text("Do not let in"), "member confirm", decline),
         buttons.make_members_button(seat.group_id),
     )
     if listed is None:
-        return InboxItem(who, (Button(Text("Let in"), "member confirm", seat.mark), keep_out), page=page)
-    text = join_lines(who, _on_list(listed, elsewhere=bool(address and listed.invitation)))
+        return InboxItem(
+            description, (Button(Text("Let in"), "member confirm", seat.mark), decline_button), page=page
+        )
+    text = join_lines(description, _on_list(listed, elsewhere=bool(address and listed.invitation)))
     if not seat.pending:
-        return InboxItem(text, (give, Button(Text("Somebody else"), "member confirm", decline)), page=page)
-    let_in = Button(Text("Let in as member"), "member confirm", seat.mark)
-    return InboxItem(text, (let_in, give, keep_out), page=page)
+        return InboxItem(
+            text, (claim_button, Button(Text("Somebody else"), "member confirm", decline)), page=page
+        )
+    approve_button = Button(Text("Let in as member"), "member confirm", seat.mark)
+    return InboxItem(text, (approve_button, claim_button, decline_button), page=page)
 
 
 def _who(group: str, seat: Member, address: str) -> LazyText:
-    did = (
+    headline = (
         Text("{who} wants to join.", who=seat.name) if seat.pending else Text("{who} joined.", who=seat.name)
     )
-    text: LazyText = Text("{did}", did=Bold(did))
+    text: LazyText = Text("{did}", did=Bold(headline))
     if seat.stakeholder:
         text = Text(
             "{did} {stakeholder}.", did=text, stakeholder=StakeholderName(capitalize_first(seat.stakeholder))
@@ -72,7 +86,7 @@ def _who(group: str, seat: Member, address: str) -> LazyText:
 
 
 def _on_list(seat: Member, *, elsewhere: bool) -> LazyText:
-    """What that name has on the list. Powers stand out. `elsewhere`: it was invited at another address."""
+    """Describe a listed membership, with a privileged role in bold."""
     role = format_role(seat.role) if seat.role.rank <= Role.MEMBER.rank else Bold(format_role(seat.role))
     if seat.stakeholder and elsewhere:
         return Text(
@@ -94,42 +108,44 @@ def _on_list(seat: Member, *, elsewhere: bool) -> LazyText:
 
 
 def crowd(mine: JoinedGroup, joined: int) -> InboxItem:
-    """More people come today than can join by themselves."""
+    """Render the inbox item that says that the daily limit for joining without approval was reached."""
     label = Bold(
         Plural(
             "{n} person joined {group} today.", "{n} people joined {group} today.", n=joined, group=mine.name
         )
     )
-    see = make_button(Text("See them"), "member confirm", mine.id)
-    everybody = make_button(Text("Let everybody in"), "member admit", mine.id)
+    review_button = make_button(Text("See them"), "member confirm", mine.id)
+    approve_all_button = make_button(Text("Let everybody in"), "member admit", mine.id)
     return InboxItem(
         Text("{joined} Who comes now waits for you.", joined=label),
-        (see, everybody),
+        (review_button, approve_all_button),
         page=buttons.make_members_button(mine.id),
     )
 
 
 def many(mine: JoinedGroup, waiting: int) -> InboxItem:
+    """Render one inbox item that counts many requests to join."""
     label = Bold(Plural("{n} person wants to join.", "{n} people want to join.", n=waiting))
-    see = make_button(Text("See them"), "member confirm", mine.id)
+    review_button = make_button(Text("See them"), "member confirm", mine.id)
     return InboxItem(
         with_group_name(mine.name, Text("{who}", who=label)),
-        (see,),
+        (review_button,),
         page=buttons.make_members_button(mine.id),
     )
 
 
 def listed(waiting: Sequence[InboxItem]) -> Reply:
-    """Those who wait, one after the other."""
+    """Render the first requests that await review, each with its buttons, and count the rest."""
     blocks: list[Block] = [Heading(Plural("{n} person waits", "{n} people wait", n=len(waiting)))]
-    for need in waiting[:LISTED]:
-        blocks += (Paragraph(need.text), ButtonRow(need.buttons))
+    for item in waiting[:LISTED]:
+        blocks += (Paragraph(item.text), ButtonRow(item.buttons))
     if more := len(waiting[LISTED:]):
         blocks.append(Paragraph(and_more(more)))
     return Reply(tuple(blocks))
 
 
 def let_in(seat: Member) -> Reply:
+    """Render the reply that a member was approved."""
     label, stakeholder = Bold(Text("Let in:", context="done")), seat.stakeholder
     if not stakeholder:
         return Reply.of(Text("{added} {name}", added=label, name=seat.name))
@@ -144,7 +160,7 @@ def let_in(seat: Member) -> Reply:
 
 
 def admitted(names: Sequence[str], waiting: int) -> Reply:
-    """`waiting`: so many wait on."""
+    """Render who was approved in bulk, and how many people still need individual review."""
     texts: list[LazyText] = [Text("Who comes to the channel until tomorrow is let in.")]
     if names:
         texts.insert(
@@ -162,8 +178,10 @@ def admitted(names: Sequence[str], waiting: int) -> Reply:
 
 
 def not_let_in(name: str) -> Reply:
+    """Render the reply that a request to join was declined."""
     return Reply.of(Text("{label} {name}", label=Bold(Text("Not let in:")), name=name))
 
 
 def somebody_else(name: str) -> Reply:
+    """Render the reply that a member is not the listed person with the same name."""
     return Reply.of(Text("{name} stays a member. The seat on your list waits for somebody else.", name=name))

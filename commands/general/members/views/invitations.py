@@ -1,4 +1,4 @@
-"""What people see of invitations by e-mail: the preview, the letter, and the page behind it."""
+"""Rendering of invitations: the import preview, the emails, and the banner on the linked page."""
 
 from __future__ import annotations
 
@@ -24,23 +24,25 @@ PREVIEW_ROWS = 3
 MAX_UNUSED = 20
 MAX_HEADING_LENGTH = 40
 FAULTS = 5
-"""Faulty lines that are shown. More are counted."""
+"""The number of invalid lines that are described. Any others are counted."""
 _WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")
 
 
 def has_web_address(name: str) -> bool:
-    """Mail programs make a link of it."""
+    """Return whether a name contains text that email clients would turn into a link."""
     return _WEB_ADDRESS.search(name) is not None
 
 
 @frozen
 class Invited:
+    """A person in the import preview. The address is empty if they are not invited by email."""
+
     name: str
     address: str
     wish: MembershipRequest
 
 
-# To the coordinator
+# For the coordinator
 
 
 @frozen
@@ -64,42 +66,53 @@ def preview(
     as_table: bool,
     forming: bool,
 ) -> Reply:
-    """`changed`: members, as they will be. `known`: members who stay as they are. `as_table`: a
-    page has room for everything."""
+    """Render what an import would do, with buttons to confirm or edit it.
+
+    Args:
+        group: The group to import into.
+        invited: The people who would be added or invited.
+        changed: The existing members who would be updated, with their new details.
+        unchanged: The names of members who stay as they are.
+        errors: A message for each invalid line.
+        draft: The key of the saved command.
+        table: What was ignored, if the list was a table.
+        as_table: Whether to show every row in a table, for which only a web page has room.
+        is_forming: Whether the group is still being set up.
+    """
     title = Plural(
         "Invite {n} person to {group}?", "Invite {n} people to {group}?", n=len(invited), group=group.name
     )
-    is_sent = any(each.address for each in invited)
-    blocks: list[Block] = [Heading(title if is_sent else Text("Save this list?"))]
-    told = [*faults[:FAULTS]]
-    if more := len(faults) - len(told):
-        told.append(Plural("{n} more line does not fit.", "{n} more lines do not fit.", n=more))
-    if as_table:  # What is wrong stands first.
-        blocks += [*map(Paragraph, told), *((_table(invited),) if invited else ())]
-    elif invited or told:
-        blocks.append(Paragraph(join_lines(*_by_stakeholder(invited), *told)))
+    has_addresses = any(row.address for row in invited)
+    blocks: list[Block] = [Heading(title if has_addresses else Text("Save this list?"))]
+    error_lines = [*faults[:FAULTS]]
+    if more := len(faults) - len(error_lines):
+        error_lines.append(Plural("{n} more line does not fit.", "{n} more lines do not fit.", n=more))
+    if as_table:  # Errors come first.
+        blocks += [*map(Paragraph, error_lines), *((_table(invited),) if invited else ())]
+    elif invited or error_lines:
+        blocks.append(Paragraph(join_lines(*_by_stakeholder(invited), *error_lines)))
     if table and invited and not as_table:
         blocks += Paragraph(Text("The first rows, as I read them:")), _table(invited[:PREVIEW_ROWS])
     if notes := [*_describe_table(table)] if table else []:
         blocks.append(Paragraph(join_lines(*notes)))
     if changed:
-        names = some([_described(each) for each in changed])
+        names = some([_described(row) for row in changed])
         blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("These change:")), names=names)))
     if known:
         blocks.append(Paragraph(Text("{label} {names}", label=Text("Already members:"), names=some(known))))
     send = Button(
-        Text("Send invitations") if is_sent else Text("Save"),
+        Text("Send invitations") if has_addresses else Text("Save"),
         YES,
         (("draft", draft), ("send", "yes")),
         ButtonStyle.PRIMARY,
     )
     blocks.append(ButtonRow((send, Button(Text("Change list"), EDIT, (("draft", draft),)))))
-    when = (
+    voting_note = (
         Text("They can vote on the first question at once.")
         if forming
         else Text("They can vote from the next question on.")
     )
-    return Reply((*blocks, Footnote(when)) if invited else tuple(blocks))
+    return Reply((*blocks, Footnote(voting_note)) if invited else tuple(blocks))
 
 
 def _describe_table(table: TableReading) -> Iterator[LazyText]:
@@ -107,63 +120,63 @@ def _describe_table(table: TableReading) -> Iterator[LazyText]:
         headings = [heading[:MAX_HEADING_LENGTH] for heading in table.unused]
         yield Text("Not used: {columns}", columns=list_with_overflow(headings, MAX_UNUSED))
     if table.left_out:
-        people = [Text("{name} ({note})", name=each.who, note=each.inactive) for each in table.left_out]
+        people = [Text("{name} ({note})", name=person.who, note=person.inactive) for person in table.left_out]
         yield Text("Left out: {names}", names=some(people))
 
 
 def _by_stakeholder(invited: Sequence[Invited]) -> list[LazyText]:
-    together: dict[LazyText, list[LazyText]] = {}
-    for each in invited:
-        stakeholder = each.wish.stakeholder
+    names_by_label: dict[LazyText, list[LazyText]] = {}
+    for row in invited:
+        stakeholder = row.wish.stakeholder
         label = (
             format_stakeholder(capitalize_first(stakeholder.name))
             if stakeholder
             else Text("No stakeholder group")
         )
-        together.setdefault(label, []).append(_described(each))
+        names_by_label.setdefault(label, []).append(_described(row))
     return [
         Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=some(names))
-        for label, names in together.items()
+        for label, names in names_by_label.items()
     ]
 
 
 def _described(each: Invited) -> LazyText:
-    """Powers stand out."""
-    wish, notes = each.wish, list[TextArg]()
-    if wish.role is not Role.MEMBER:
-        notes.append(Bold(format_role(wish.role)))
-    notes += filter(None, (wish.affiliation, wish.region))
-    if wish.until is not None:
-        notes.append(Text("until {day}", day=term_day(wish.until)))
+    """Describe a person in the preview, with any role other than member in bold."""
+    spec, notes = each.wish, list[TextArg]()
+    if spec.role is not Role.MEMBER:
+        notes.append(Bold(format_role(spec.role)))
+    notes += filter(None, (spec.affiliation, spec.region))
+    if spec.until is not None:
+        notes.append(Text("until {day}", day=term_day(spec.until)))
     if not notes:
         return verbatim(each.name)
     return Text("{name} ({note})", name=each.name, note=join_commas(notes))
 
 
 def _table(invited: Sequence[Invited]) -> Table:
-    """Roles, organisations and terms have a column only where the list has some."""
-    wishes = [each.wish for each in invited]
+    """Render the preview as a table. Optional columns appear only if some row has a value."""
+    specs = [row.wish for row in invited]
     columns: dict[LazyText, list[LazyText]] = {
-        Text("Name"): [verbatim(each.name) for each in invited],
-        Text("E-mail address"): [verbatim(each.address) for each in invited],
+        Text("Name"): [verbatim(row.name) for row in invited],
+        Text("E-mail address"): [verbatim(row.address) for row in invited],
         Text("Stakeholder group"): [
-            format_stakeholder(each.stakeholder.name if each.stakeholder else "") for each in wishes
+            format_stakeholder(spec.stakeholder.name if spec.stakeholder else "") for spec in specs
         ],
     }
-    if any(each.role is not Role.MEMBER for each in wishes):
+    if any(spec.role is not Role.MEMBER for spec in specs):
         columns[Text("Role")] = [
-            format_role(each.role)
-            if each.role is Role.MEMBER
-            else Text("{role}", role=Bold(format_role(each.role)))
-            for each in wishes
+            format_role(spec.role)
+            if spec.role is Role.MEMBER
+            else Text("{role}", role=Bold(format_role(spec.role)))
+            for spec in specs
         ]
-    if any(each.affiliation for each in wishes):
-        columns[Text("Organisation")] = [verbatim(each.affiliation) for each in wishes]
-    if any(each.region for each in wishes):
-        columns[Text("Region")] = [verbatim(each.region) for each in wishes]
-    if any(each.until for each in wishes):
+    if any(spec.affiliation for spec in specs):
+        columns[Text("Organisation")] = [verbatim(spec.affiliation) for spec in specs]
+    if any(spec.region for spec in specs):
+        columns[Text("Region")] = [verbatim(spec.region) for spec in specs]
+    if any(spec.until for spec in specs):
         columns[Text("Until")] = [
-            Text("{day}", day=term_day(each.until) if each.until else "") for each in wishes
+            Text("{day}", day=term_day(spec.until) if spec.until else "") for spec in specs
         ]
     return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), folds=True)
 
@@ -177,8 +190,10 @@ def sent(
     *,
     is_spent: bool,
 ) -> Reply:
-    """`waiting`: so many are invited later, once `enough` have come. `is_spent`: since the server can send no
-    more today."""
+    """Render who was invited, added or already a member, and when the unsent invitations will follow.
+
+    They follow once `acceptances_needed` people have accepted, or later if the server's daily quota is spent.
+    """
     texts = [Text("{label} {names}", label=Bold(Text("Invited:")), names=some(invited))]
     if added:
         texts.append(Text("{added} {names}", added=Bold(Text("Added:")), names=some(added)))
@@ -207,60 +222,69 @@ def sent(
     return Reply(tuple(paragraphs))
 
 
-# To the one who is invited
+# For the invited person
 
 
 def letter(
     group: Group, seat: Member, by: str, address: str, poll: Poll | None, *, is_known: bool
 ) -> tuple[tuple[Block, ...], LazyText]:
-    """Its first button leads to the question, its second one is the way out. And its subject. Until somebody has
-    accepted (`is_known`), the group may be a trick: then all that its founder typed stands inside, quoted."""
-    who: LazyText = Text("{who} ({address})", who=by, address=address) if address else verbatim(by)
-    invites = Text("{who} invites you to the group “{group}”.", who=who, group=group.name)
-    how = Text("The group decides by e-mail. {seat}", seat=_speaks(seat))
+    """Return the blocks and the subject line of an invitation email.
+
+    The first button leads to the poll, or to the group if there is none, and the second declines. Until
+    somebody has accepted an invitation (`is_trusted`), the group may be spam. Its founder's text is then
+    quoted and kept out of the subject line.
+    """
+    inviter: LazyText = Text("{who} ({address})", who=by, address=address) if address else verbatim(by)
+    invitation = Text("{who} invites you to the group “{group}”.", who=inviter, group=group.name)
+    explanation = Text("The group decides by e-mail. {seat}", seat=_speaks(seat))
     decline = make_button(Text("I do not want to join"), "member decline", group.id)
     subject = Text("{who} invites you to {group}", who=by, group=group.name)
     if not is_known:
         subject = Text("You are invited to a group")
     if poll is None:
-        look = make_button(Text("Open the group"), "group show", group.id)
-        return (Paragraph(join_lines(invites, how)), ButtonRow((look, decline))), subject
+        open_button = make_button(Text("Open the group"), "group show", group.id)
+        return (Paragraph(join_lines(invitation, explanation)), ButtonRow((open_button, decline))), subject
     if seat.invitation != InvitationStatus.REMINDED:
         subject = Text("{invites}: please vote by {day}", invites=subject, day=ShortDay(poll.closes_at))
     else:
-        about = verbatim(poll.question) if is_known else Text("a vote to which you are invited")
-        subject = Text("Closes {closes}: {question}", closes=ShortDay(poll.closes_at), question=about)
+        topic = verbatim(poll.question) if is_known else Text("a vote to which you are invited")
+        subject = Text("Closes {closes}: {question}", closes=ShortDay(poll.closes_at), question=topic)
     question = Heading(verbatim(poll.question) if is_known else Text("“{question}”", question=poll.question))
     closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
-    look = make_button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
+    open_button = make_button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
     # Replying to the email invokes this button.
     vote = make_button(Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest)
-    return (Paragraph(join_lines(invites, how)), question, closes, ButtonRow((look, decline, vote))), subject
+    return (
+        Paragraph(join_lines(invitation, explanation)),
+        question,
+        closes,
+        ButtonRow((open_button, decline, vote)),
+    ), subject
 
 
 def _speaks(seat: Member) -> LazyText:
-    speaks = (
+    represents = (
         Text("You represent: {stakeholder}.", stakeholder=StakeholderName(seat.stakeholder))
         if seat.stakeholder
         else None
     )
     if seat.role is Role.MEMBER:
-        return speaks or Text("You can vote.")
+        return represents or Text("You can vote.")
     role = Text("Your role: {role}.", role=format_role(seat.role))
-    return Text("{role} {speaks}", role=role, speaks=speaks) if speaks else role
+    return Text("{role} {speaks}", role=role, speaks=represents) if represents else role
 
 
 def is_that_you(group: Group, name: str) -> tuple[Block, ...]:
-    """To somebody who has just joined in a chat."""
-    asked = Text("{who} Is that you?", who=Bold(Text("{name} is invited by e-mail.", name=name)))
+    """Render the question whether a person who just joined in a chat is the one who was invited by email."""
+    question = Text("{who} Is that you?", who=Bold(Text("{name} is invited by e-mail.", name=name)))
     yes = make_button(Text("Yes, link them"), "member same", group.id)
-    return Paragraph(asked), ButtonRow((yes, Button(Text("No"), NO)))
+    return Paragraph(question), ButtonRow((yes, Button(Text("No"), NO)))
 
 
 def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[Block, ...]:
-    """To the invited address."""
+    """Render the email body that asks the invited person to confirm that a chat account is theirs."""
     title = Text("Are you {name} on {platform}?", name=name, platform=platform)
-    why = Text(
+    explanation = Text(
         "{name} joined {group} there, and says that this invitation was for them.",
         name=name,
         group=group.name,
@@ -269,22 +293,24 @@ def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[B
     yes = Button(Text("Yes, that is me"), "member same", values, ButtonStyle.PRIMARY)
     return (
         Heading(title),
-        Paragraph(why),
+        Paragraph(explanation),
         Paragraph(Text("That was not you? Delete this e-mail.")),
         ButtonRow((yes,)),
     )
 
 
 def invited_by(group: Group, seat: Member, by: str) -> tuple[Block, ...]:
-    """Above the page to which the letter leads."""
-    who: LazyText = Text("You are {who}.", who=Bold(seat.name))
+    """Render who invited a member and as whom, with buttons to correct that or decline."""
+    identity: LazyText = Text("You are {who}.", who=Bold(seat.name))
     if seat.stakeholder:
-        who = Text(
+        identity = Text(
             "You are {who}. You represent: {stakeholder}.",
             who=Bold(seat.name),
             stakeholder=StakeholderName(seat.stakeholder),
         )
-    invites = Text("{who} invites you to {group}.", who=by, group=group.name)
-    wrong = make_button(Text("That is wrong"), "member join", group.id, window="yes")
+    invitation = Text("{who} invites you to {group}.", who=by, group=group.name)
+    correct_button = make_button(Text("That is wrong"), "member join", group.id, window="yes")
     decline = make_button(Text("I do not want to join"), "member decline", group.id)
-    return Paragraph(Text("{invites} {who}", invites=invites, who=who)), ButtonRow((wrong, decline))
+    return Paragraph(Text("{invites} {who}", invites=invitation, who=identity)), ButtonRow(
+        (correct_button, decline)
+    )

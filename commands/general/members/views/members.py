@@ -1,4 +1,4 @@
-"""What people see of members: joining, adding people, who is here."""
+"""Rendering of memberships: joining, changes, member lists, profiles and absences."""
 
 from __future__ import annotations
 
@@ -50,83 +50,86 @@ from storage.members.terms_of_office import Office
 
 NONE = Text("none", context="member")
 NAMED = 20
-"""Names in one sentence; of the others their number."""
+"""The number of names in one sentence. Any others are counted."""
 
 
 # Joining
 
 
 def welcome(group: Group, stakeholder: str, role: Role, *, mailed: bool) -> Reply:
-    """`mailed`: they came by the browser, and see no channel."""
-    welcomed = Text("{welcome}", welcome=Bold(Text("Welcome to {group}.", group=group.name)))
+    """Render the welcome for a new member, which says how they take part. Email users have no channel."""
+    greeting = Text("{welcome}", welcome=Bold(Text("Welcome to {group}.", group=group.name)))
     if stakeholder:
-        welcomed = Text(
+        greeting = Text(
             "{welcome} You represent: {stakeholder}.",
-            welcome=welcomed,
+            welcome=greeting,
             stakeholder=StakeholderName(stakeholder),
         )
     if role is Role.OBSERVER:
-        how = Text("You can read, and add comments.")
+        description = Text("You can read, and add comments.")
     elif mailed:
-        how = Text("Polls come to you by e-mail. You vote in your browser.")
+        description = Text("Polls come to you by e-mail. You vote in your browser.")
     else:
-        how = Text("Polls come up in this channel. Vote with one tap.")
+        description = Text("Polls come up in this channel. Vote with one tap.")
     buttons = (
         make_button(Text("How we decide"), "group charter", group.id),
         *_change(group, speaks=bool(stakeholder)),
     )
-    return Reply((Paragraph(welcomed), Paragraph(how), ButtonRow(buttons)))
+    return Reply((Paragraph(greeting), Paragraph(description), ButtonRow(buttons)))
 
 
 def welcome_after(group: Group, done: Reply) -> Reply:
-    """To somebody who joined by what they wanted to do. It is `done`, or its window opens."""
-    welcomed = Text("Welcome to {group}.", group=group.name)
+    """Add a welcome to the reply of the command that led somebody to join."""
+    greeting = Text("Welcome to {group}.", group=group.name)
     leave = ButtonRow((make_button(Text("Leave group"), "member leave", group.id),))
     match done.blocks:
         case (Paragraph(text) | StatusLine(line=text), *others):
-            said = Text("{welcome} {done}", welcome=welcomed, done=text)
-            at = next((at for at, block in enumerate(others) if isinstance(block, ButtonRow)), len(others))
-            blocks = (Paragraph(said), *others[:at], leave, *others[at + 1 :])
+            combined = Text("{welcome} {done}", welcome=greeting, done=text)
+            index = next(
+                (position for position, block in enumerate(others) if isinstance(block, ButtonRow)),
+                len(others),
+            )
+            blocks = (Paragraph(combined), *others[:index], leave, *others[index + 1 :])
             return replace(done, blocks=blocks, why=None, faults=())
         case others:
-            return replace(done, blocks=(Paragraph(welcomed), *others))
+            return replace(done, blocks=(Paragraph(greeting), *others))
 
 
 def _change(group: Group, *, speaks: bool) -> tuple[Button, ...]:
-    """`speaks`: the member speaks for a stakeholder group, or could."""
     change = make_button(Text("Change stakeholder"), "member join", group.id, window="yes")
     return (change,) if speaks else ()
 
 
 def own_buttons(group: Group, *, speaks: bool) -> tuple[Button, ...]:
-    """What a member can change of their membership."""
+    """Make the buttons with which members change their stakeholder group or leave."""
     return (*_change(group, speaks=speaks), make_button(Text("Leave group"), "member leave", group.id))
 
 
 def speaks(stakeholder: str, role: Role) -> Reply:
-    """Somebody changed their own membership."""
-    how = Text("Your role: {role}.", role=format_role(role))
+    """Render the reply to a member who changed their own stakeholder group or role."""
+    description = Text("Your role: {role}.", role=format_role(role))
     if stakeholder:
-        how = Text("You represent: {stakeholder}.", stakeholder=StakeholderName(stakeholder))
-    return Reply.of(Text("{changed} {how}", changed=Bold(Text("Changed:")), how=how))
+        description = Text("You represent: {stakeholder}.", stakeholder=StakeholderName(stakeholder))
+    return Reply.of(Text("{changed} {how}", changed=Bold(Text("Changed:")), how=description))
 
 
 def is_called(name: str, stakeholder: str) -> Reply:
-    """Somebody corrected their own name."""
-    changed, who = Bold(Text("Changed:")), Bold(name)
+    """Render the reply to a member who changed their own name."""
+    changed, bold_name = Bold(Text("Changed:")), Bold(name)
     if stakeholder:
         return Reply.of(
             Text(
                 "{changed} you are {who}. You represent: {stakeholder}.",
                 changed=changed,
-                who=who,
+                who=bold_name,
                 stakeholder=StakeholderName(stakeholder),
             )
         )
-    return Reply.of(Text("{changed} you are {who}.", changed=changed, who=who))
+    return Reply.of(Text("{changed} you are {who}.", changed=changed, who=bold_name))
 
 
 def is_mine(group: Group, seat: Member) -> LazyText:
+    """Return the sentence that tells the caller that they are already a member, or await approval."""
     if seat.pending:
         return Text("You wait to be let in to {group}.", group=group.name)
     if not seat.stakeholder:
@@ -138,6 +141,7 @@ def is_mine(group: Group, seat: Member) -> LazyText:
 
 
 def is_member(seat: Member) -> LazyText:
+    """Return the sentence that says that somebody is already a member, awaits approval or is deactivated."""
     if seat.lost_role:
         return Text("{name} lost their role, and is a member again once they have it back.", name=seat.name)
     if seat.gone_at is not None:
@@ -148,7 +152,7 @@ def is_member(seat: Member) -> LazyText:
 
 
 def asked(coordinators: Sequence[str]) -> Reply:
-    """A member wants another stakeholder group or role."""
+    """Render the reply that the coordinators were asked to approve another stakeholder group or role."""
     return Reply.of(
         Plural(
             "{names} is asked. Nothing changes until then.",
@@ -160,14 +164,15 @@ def asked(coordinators: Sequence[str]) -> Reply:
 
 
 def coordinator_names(names: Sequence[str]) -> TextArg:
+    """Return the names as a list in a sentence, or "A coordinator" if there are none."""
     return join_and(*names) if names else Text("A coordinator")
 
 
 def asks(group: str, seat: Member) -> InboxItem:
-    """A member wants something else, for those who coordinate the group."""
-    wants = Text("{who} wants to vote.", who=seat.name)
+    """Render the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
+    request = Text("{who} wants to vote.", who=seat.name)
     if seat.asked_stakeholder != seat.stakeholder:
-        wants = Text(
+        request = Text(
             "{who} wants to represent: {stakeholder}.",
             who=seat.name,
             stakeholder=StakeholderName(seat.asked_stakeholder),
@@ -175,14 +180,14 @@ def asks(group: str, seat: Member) -> InboxItem:
     agree = Button(Text("Accept"), "member confirm", seat.mark)
     decline = Button(Text("Decline"), "member confirm", (*seat.mark, ("decline", "yes")))
     return InboxItem(
-        with_group_name(group, Text("{wants}", wants=Bold(wants))),
+        with_group_name(group, Text("{wants}", wants=Bold(request))),
         (agree, decline),
         page=buttons.make_members_button(seat.group_id),
     )
 
 
 def was_added(group: Group, by: str) -> InboxItem:
-    """To somebody who has done nothing in the group yet."""
+    """Render the inbox item that tells a person that they were added to a group."""
     text = Text("You are a member of {group} now.", group=group.name)
     if by:
         text = Text("{who} added you to {group}.", who=Bold(by), group=group.name)
@@ -190,68 +195,77 @@ def was_added(group: Group, by: str) -> InboxItem:
     return InboxItem(text, (show,), page=show)
 
 
-# What a coordinator does
+# Changes by coordinators
 
 
 def answered(seat: Member) -> Reply:
-    """To the coordinator: what the member has now."""
+    """Render a member's stakeholder group for the coordinator who answered their request."""
     return Reply.of(_who(seat))
 
 
 def was_answered(group: Group, seat: Member) -> InboxItem:
-    """To the member."""
-    how = Text("You can vote in {group}.", group=group.name)
+    """Render the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
+    description = Text("You can vote in {group}.", group=group.name)
     if seat.role is not Role.MEMBER or seat.term_until:
-        own = with_term(format_role(seat.role), seat.term_until)
-        how = Text("Your role in {group}: {role}.", group=group.name, role=own)
+        role_label = with_term(format_role(seat.role), seat.term_until)
+        description = Text("Your role in {group}: {role}.", group=group.name, role=role_label)
     elif seat.stakeholder:
-        how = Text(
+        description = Text(
             "In {group} you represent: {stakeholder}.",
             group=group.name,
             stakeholder=StakeholderName(seat.stakeholder),
         )
     show = make_button(Text("Show group"), "group show", group.id)
-    return InboxItem(Text("{how}", how=Bold(how)), (show, Button(Text("What to do"), "help")), page=show)
+    return InboxItem(
+        Text("{how}", how=Bold(description)), (show, Button(Text("What to do"), "help")), page=show
+    )
 
 
 def role(seat: Member, new: Office, *, is_protected: bool) -> Reply:
-    """Staff of a group often facilitate without a vote: who appoints somebody learns of it here. `is_protected`: the
-    reader cannot take it back."""
-    label, name, how = Bold(Text("Changed:")), seat.name, with_term(format_role(new.role), new.until)
+    """Render the reply that a member's role has changed.
+
+    Staff often facilitate without a vote, so a button offers that. `is_protected` means that only the
+    members can take the role away again.
+    """
+    label, name, description = Bold(Text("Changed:")), seat.name, with_term(format_role(new.role), new.until)
     if not new.votes:
-        text = Text("{changed} {name}, now {role}, without a vote.", changed=label, name=name, role=how)
+        text = Text(
+            "{changed} {name}, now {role}, without a vote.", changed=label, name=name, role=description
+        )
         return Reply.of(text)
-    text = Text("{changed} {name}, now {role}.", changed=label, name=name, role=how)
+    text = Text("{changed} {name}, now {role}.", changed=label, name=name, role=description)
     if is_protected:
         return Reply.of(join_lines(text, Text("Only the members can take this role away.")))
     if new.role.rank < Role.FACILITATOR.rank:
         return Reply.of(text)
-    staff = (*seat.mark, ("role", new.role.value), ("vote", "no"))
-    return Reply.of(text, Button(Text("Without a vote"), "member role", staff))
+    payload = (*seat.mark, ("role", new.role.value), ("vote", "no"))
+    return Reply.of(text, Button(Text("Without a vote"), "member role", payload))
 
 
 def own_role(new_role: Role) -> Reply:
+    """Render the reply to a member who changed their own role."""
     return Reply.of(
         Text("{changed} your role is now {role}.", changed=Bold(Text("Changed:")), role=format_role(new_role))
     )
 
 
 def in_words(role: Role, *, votes: bool) -> Text:
+    """Return a role's label, with a note if its holder has no vote."""
     return format_role(role) if votes else Text("{role}, without a vote", role=format_role(role))
 
 
 def removed(leaving: Sequence[Member], reason: str, back: Sequence[Button]) -> Reply:
-    """`back`: **Undo**, unless what they did was taken out, too."""
-    label, names = Bold(Text("Removed:")), [seat.name for seat in leaving]
+    """Render who was removed and why. `undo_buttons` is empty if the removal is final."""
+    label, names = Bold(Text("Removed:")), [member.name for member in leaving]
     text = Text("{removed} {name}. “{reason}”", removed=label, name=some(names), reason=reason)
     return Reply.of(text, *back)
 
 
 def confirm_removal(group: Group, leaving: Sequence[Member], reason: str, draft: str) -> Reply:
-    """Ask before several people are removed."""
+    """Render the question whether several members should be removed. `draft` is the key of the saved command."""
     text = Text(
         "Remove {name} from {group}? Reason: “{reason}”",
-        name=some([seat.name for seat in leaving]),
+        name=some([member.name for member in leaving]),
         group=group.name,
         reason=reason,
     )
@@ -261,10 +275,12 @@ def confirm_removal(group: Group, leaving: Sequence[Member], reason: str, draft:
 
 
 def restored(names: Sequence[str]) -> Reply:
+    """Render the reply that people are members again."""
     return Reply.of(Text("{name}: a member again.", name=some(names)))
 
 
 def left(group: Group, back: Sequence[Button]) -> Reply:
+    """Render the reply to a member who left, with buttons to undo that or to join again."""
     return Reply.of(
         Text("You have left {group}.", group=group.name),
         *back,
@@ -285,12 +301,19 @@ def added(
     changed: Sequence[str] = (),
     release: tuple[Block, ...] = (),
 ) -> Reply:
-    """Says who was added, and who was not.
+    """Render who was added, and who was not.
 
-    `known`: they were members already. `left_out`: bots, and people who erased their data. `unsure`: how many people
-    the platform could not tell us. `role`: their role, if it is not the usual one. Of a pasted list, `expected` people
-    have no account yet, and `skipped` lines are faulty. `changed`: members who have another term, role or
-    organisation now. `release`: the way to let go those whose term is over.
+    Args:
+        names: The people who were added.
+        existing: The people who were already members.
+        stakeholder: The stakeholder group that they were added to.
+        left_out: Bots, and people who erased their data.
+        unread_count: How many people the platform failed to report.
+        role_label: Their role, unless they are ordinary members.
+        name_only_count: How many people on a pasted list have no account yet.
+        skipped_count: How many lines of a pasted list were invalid.
+        changed: The members whose term, role, region or affiliation was updated.
+        expiry_offer: The offer to end expired terms of office.
     """
     label, texts = Bold(Text("Added:")), list[LazyText]()
     if not names and not changed:
@@ -336,12 +359,12 @@ def added(
 
 
 def some(names: Sequence[TextArg]) -> LazyText:
-    """The first few names, and the number of the others."""
+    """Return the first `MAX_NAMES` names, followed by a count of the others."""
     return Text("{names}", names=list_with_overflow(names, NAMED))
 
 
 def unread_words(unread: UserGroupFailure, name: str, lacks: str) -> LazyText:
-    """Why nobody knows who is in a user group, and what to do."""
+    """Return why the people in a user group could not be read, and what to do about it."""
     match unread:
         case UserGroupFailure.NEVER:
             return Text("I cannot see who is in {user_group}. Name the people instead.", user_group=name)
@@ -363,7 +386,7 @@ def unread_words(unread: UserGroupFailure, name: str, lacks: str) -> LazyText:
             return Text("I cannot see who is in {user_group} now. Try again in a minute.", user_group=name)
 
 
-# Who is here
+# Lists and profiles
 
 
 def listed(
@@ -377,31 +400,42 @@ def listed(
     coordinates: bool,
     on_web: bool,
 ) -> Reply:
-    """One page of the members; `everybody` counts them all, and `voters` who can vote.
-    `away` says until when, by the id of the seat. `on_web`, each name leads to its member; a chat has a menu."""
-    together: dict[LazyText, list[Button]] = {}
-    for seat in seats:
-        show = make_button(_named(seat, away.get(seat.id)), "member show", group.id, who=f"#{seat.number}")
-        together.setdefault(_heads(seat), []).append(show)
+    """Render one page of members, by stakeholder group.
+
+    `absences` gives the end of each current absence by membership id. The counts cover all pages. On the
+    web each name is a link, whereas a chat gets a menu.
+    """
+    buttons_by_heading: dict[LazyText, list[Button]] = {}
+    for member in seats:
+        show = make_button(
+            _named(member, away.get(member.id)), "member show", group.id, who=f"#{member.number}"
+        )
+        buttons_by_heading.setdefault(_heads(member), []).append(show)
     blocks: list[Block] = [Heading(Plural("{n} member", "{n} members", n=everybody))]
     if voters != everybody:
         blocks.append(Paragraph(Plural("{n} person can vote.", "{n} people can vote.", n=voters)))
     invite = make_button(Text("Invite people"), "member import", group.id)
     if on_web:
-        own = make_button(Text("My membership"), "member show", group.id)
-        blocks.append(ButtonRow((own, invite) if coordinates else (own,)))
-        has_stakeholders = any(seat.stakeholder for seat in seats)
-        for head, people in together.items():
-            is_rest = head == _MEMBERS and has_stakeholders
-            blocks += Heading(Text("No stakeholder group") if is_rest else head), ButtonRow(tuple(people))
+        own_button = make_button(Text("My membership"), "member show", group.id)
+        blocks.append(ButtonRow((own_button, invite) if coordinates else (own_button,)))
+        has_stakeholders = any(member.stakeholder for member in seats)
+        for heading, member_buttons in buttons_by_heading.items():
+            is_unassigned = heading == _MEMBERS and has_stakeholders
+            blocks += (
+                Heading(Text("No stakeholder group") if is_unassigned else heading),
+                ButtonRow(tuple(member_buttons)),
+            )
     else:
-        names = {head: _commas([each.label for each in people]) for head, people in together.items()}
+        names = {
+            heading: _commas([button.label for button in member_buttons])
+            for heading, member_buttons in buttons_by_heading.items()
+        }
         blocks.append(
             Paragraph(names[_MEMBERS]) if [*names] == [_MEMBERS] else FieldList(tuple(names.items()))
         )
         if coordinates:
             blocks.append(ButtonRow((make_button(Text("Add people"), "member add", group.id), invite)))
-        options = ((verbatim(seat.name), f"#{seat.number}") for seat in seats)
+        options = ((verbatim(member.name), f"#{member.number}") for member in seats)
         blocks.append(make_select(Text("Choose a member"), "member show", group.id, "who", options))
     return Reply((*blocks, ButtonRow(tuple(turns))) if turns else tuple(blocks))
 
@@ -416,7 +450,7 @@ def _heads(seat: Member) -> LazyText:
 
 
 def _named(seat: Member, away_until: datetime | None) -> LazyText:
-    """Ana (coordinator)"""
+    """Return a member's name with a note on their status or role, such as "Ana (coordinator)"."""
     if seat.invitation:
         note: LazyText = Text("invited", context="member")
     elif seat.expected:
@@ -444,17 +478,22 @@ def _commas(names: Sequence[LazyText]) -> LazyText:
 
 
 def one(seat: Member, statement: str, *, coordinates: bool, appoints: bool, can_ask: bool) -> Reply:
-    """A member, for another one. `appoints`: an administrator, who can make them coordinator. `can_ask`: only a vote
-    takes their role away, and the reader can ask for one."""
+    """Render a member's profile for somebody else, with the buttons that the viewer may use.
+
+    A workspace administrator can make the member a coordinator. `can_propose_recall` means that only a vote
+    can take the member's role away, and that the viewer may ask for one.
+    """
     blocks: list[Block] = [Paragraph(_who(seat)), Paragraph(join_lines(_since(seat), *_term(seat)))]
-    if about := [verbatim(part) for part in (seat.affiliation, seat.region) if part]:
-        blocks.append(Paragraph(_commas(about)))
+    if details := [verbatim(part) for part in (seat.affiliation, seat.region) if part]:
+        blocks.append(Paragraph(_commas(details)))
     if statement:
         blocks.append(FieldList(((Text("Statement of interest"), verbatim(statement)),)))
     change = (Button(Text("Change role"), "member role", seat.mark),) if coordinates else ()
     if can_ask:
-        instead = Button(Text("Propose somebody else"), "member replace", (*seat.mark, ("window", "yes")))
-        blocks.append(ButtonRow((*change, instead)))
+        recall_button = Button(
+            Text("Propose somebody else"), "member replace", (*seat.mark, ("window", "yes"))
+        )
+        blocks.append(ButtonRow((*change, recall_button)))
     elif coordinates:
         blocks.append(ButtonRow((*change, Button(Text("Remove"), "member remove", seat.mark))))
     elif appoints and seat.role is not Role.COORDINATOR:
@@ -509,10 +548,10 @@ def mine(
     speaks: bool,
     can_resign: bool,
 ) -> Reply:
-    """One's own membership."""
-    how = Text("You are a member of {group}.", group=group.name)
+    """Render the caller's own membership, with buttons to change it."""
+    description = Text("You are a member of {group}.", group=group.name)
     if seat.stakeholder:
-        how = Text(
+        description = Text(
             "You are a member of {group}. You represent: {stakeholder}.",
             group=group.name,
             stakeholder=StakeholderName(seat.stakeholder),
@@ -532,7 +571,7 @@ def mine(
     return Reply(
         (
             Heading(Text("My membership")),
-            Paragraph(join_lines(how, *_term(seat))),
+            Paragraph(join_lines(description, *_term(seat))),
             FieldList(tuple(rows)),
             ButtonRow(buttons),
         )
@@ -549,10 +588,15 @@ def away(
     besides: Sequence[LazyText],
     *buttons: Button,
 ) -> Reply:
-    """When somebody is away; `name` is empty for oneself. `besides` is what follows of it: who takes their turn."""
+    """Render a member's absences. `name` is empty if they are the caller's own.
+
+    `consequences` are sentences from other features, such as who takes over the member's turn.
+    """
     if not spans:
-        here = Text("{name} is here.", name=name) if name else Text("You are here.")
-        return Reply.of(Text("{here} {vote}", here=here, vote=besides[0]) if besides else here, *buttons)
+        present = Text("{name} is here.", name=name) if name else Text("You are here.")
+        return Reply.of(
+            Text("{here} {vote}", here=present, vote=besides[0]) if besides else present, *buttons
+        )
     texts = [_span(since if since > at else None, until, name) for since, until in spans]
     if besides and len(texts) == 1:
         texts, besides = [Text("{away} {turn}", away=texts[0], turn=besides[0])], besides[1:]

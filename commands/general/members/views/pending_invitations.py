@@ -1,4 +1,4 @@
-"""What coordinators see of people who were invited and have not come, or whom no e-mail reaches."""
+"""Rendering of unanswered invitations and unreachable members, for coordinators."""
 
 from __future__ import annotations
 
@@ -15,33 +15,36 @@ from bot.rendering.phrases import and_more, join_lines
 from storage.members.memberships import Member
 
 MOST = 20
-"""People in one answer. More are counted."""
+"""The number of people who are listed. Any others are counted."""
 
 
 @frozen
 class Shown:
+    """An invited or unreachable member with their email address."""
+
     seat: Member
     address: str
     is_refused: bool
 
 
 def listed(group_id: int, invited: Sequence[Shown]) -> Reply:
+    """Render the status of each invitation, with controls to send a reminder or change an address."""
     label = Plural(
         "{n} person has not come yet",
         "{n} people have not come yet",
-        n=sum(each.seat.expected and not each.seat.until for each in invited),
+        n=sum(row.seat.expected and not row.seat.until for row in invited),
     )
-    # What needs somebody stands first.
-    ordered = sorted(invited, key=lambda each: not each.is_refused)
-    told = [_line(each) for each in ordered[:MOST]]
-    if more := len(invited) - len(told):
-        told.append(and_more(more))
-    blocks: list[Block] = [Paragraph(join_lines(Text("{label}", label=Bold(label)), *told))]
-    again = [
-        each.seat for each in ordered if each.seat.invitation == InvitationStatus.SENT and not each.seat.until
+    # Bounced addresses need attention, so they come first.
+    ordered = sorted(invited, key=lambda row: not row.is_refused)
+    lines = [_line(row) for row in ordered[:MOST]]
+    if more := len(invited) - len(lines):
+        lines.append(and_more(more))
+    blocks: list[Block] = [Paragraph(join_lines(Text("{label}", label=Bold(label)), *lines))]
+    remindable = [
+        row.seat for row in ordered if row.seat.invitation == InvitationStatus.SENT and not row.seat.until
     ]
-    if again:
-        options = ((verbatim(seat.name), f"#{seat.number}") for seat in again)
+    if remindable:
+        options = ((verbatim(member.name), f"#{member.number}") for member in remindable)
         blocks.append(make_select(Text("Invite again"), "member invite", group_id, "who", options))
     return Reply(
         (*blocks, ButtonRow((make_button(Text("Change address"), "member invite", group_id, window="yes"),)))
@@ -49,41 +52,45 @@ def listed(group_id: int, invited: Sequence[Shown]) -> Reply:
 
 
 def _line(each: Shown) -> LazyText:
-    seat = each.seat
-    if seat.until is not None:
-        return Text("{who}, {address}: declined", who=seat.name, address=each.address)
+    member = each.seat
+    if member.until is not None:
+        return Text("{who}, {address}: declined", who=member.name, address=each.address)
     if each.is_refused:
         refused = Bold(Text("the address is refused"))
-        return Text("{who}, {address}: {refused}", who=seat.name, address=each.address, refused=refused)
-    if seat.invitation == InvitationStatus.WAITING:
-        return Text("{who}, {address}, is invited later", who=seat.name, address=each.address)
+        return Text("{who}, {address}: {refused}", who=member.name, address=each.address, refused=refused)
+    if member.invitation == InvitationStatus.WAITING:
+        return Text("{who}, {address}, is invited later", who=member.name, address=each.address)
     return Text(
-        "{who}, {address}, invited {day}", who=seat.name, address=each.address, day=ShortDay(seat.since)
+        "{who}, {address}, invited {day}", who=member.name, address=each.address, day=ShortDay(member.since)
     )
 
 
 def invited_again(name: str) -> Reply:
+    """Render the reply that a person was invited again."""
     return Reply.of(Text("{label} {names}", label=Bold(Text("Invited:")), names=name))
 
 
 def one_unreached(group_id: int, number: int, name: str, *, is_invited: bool) -> InboxItem:
-    """About somebody who has only e-mail."""
+    """Render the inbox item for one member whom email does not reach."""
     who = f"#{number}"
     if is_invited:
-        again = make_button(Text("Change address"), "member invite", group_id, who=who, window="yes")
+        button = make_button(Text("Change address"), "member invite", group_id, who=who, window="yes")
         text = Text("E-mail to {name} does not arrive. Ask for another address.", name=Bold(name))
     else:
-        again = make_button(Text("Details"), "member show", group_id, who=who)
+        button = make_button(Text("Details"), "member show", group_id, who=who)
         text = Text(
             "Email to {name} does not arrive. Only they can change their address."
             " If they cannot sign in, remove them and invite the new address.",
             name=Bold(name),
         )
-    return InboxItem(text, (again,), trouble=True, page=buttons.make_members_button(group_id))
+    return InboxItem(text, (button,), trouble=True, page=buttons.make_members_button(group_id))
 
 
 def unreached(group_id: int, number: int, *, stopped: bool) -> InboxItem:
-    """`stopped`: nobody more is invited until the list is right."""
+    """Render the inbox item that counts the members whom email does not reach.
+
+    `is_sending_stopped` means that no more invitations are sent until the list is corrected.
+    """
     text: LazyText = Text(
         "{who}",
         who=Bold(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=number)),

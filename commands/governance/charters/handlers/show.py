@@ -1,4 +1,4 @@
-"""Shows the rules of a group, and others that it could use."""
+"""Handlers that show a group's charter and the available presets."""
 
 from __future__ import annotations
 
@@ -24,58 +24,58 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 PURPOSE = "charter"
-"""What a poll about a charter is for."""
+"""The `purpose` of a poll that decides on a charter."""
 
 
 def current(ctx: CommandContext[UnitOfWork], command: Current) -> Reply:
-    """The rules in force, an earlier version of them, or others that the group could use."""
+    """Show the charter in force, an earlier version of it, or a preset."""
     stored = charters.get_current(ctx.tx, ctx.group.id)
     if command.preset is not None:
         return _other(ctx, command, stored)
-    wanted = stored
+    selected = stored
     if command.version:
-        versions = {each.version: each for each in charters.history(ctx.tx, ctx.group.id)}
+        versions = {adopted.version: adopted for adopted in charters.history(ctx.tx, ctx.group.id)}
         if command.version not in versions:
             raise not_found(Text("There is no version {version}.", version=command.version))
-        wanted = versions[command.version]
-    charter = load_charter(wanted.rules)
-    assert wanted.version is not None
-    assert wanted.adopted_at is not None
-    if not command.all_ and wanted.id == stored.id:
-        forming = ctx.group.stage is GroupStatus.FORMING
-        other = next(name for name in presets() if name != charter.preset)
+        selected = versions[command.version]
+    charter = load_charter(selected.rules)
+    assert selected.version is not None
+    assert selected.adopted_at is not None
+    if not command.all_ and selected.id == stored.id:
+        is_forming = ctx.group.stage is GroupStatus.FORMING
+        other_preset = next(name for name in presets() if name != charter.preset)
         return overview.rules(
             ctx.group,
             charter,
             how_many_vote(ctx, charter),
-            wanted.version,
-            wanted.adopted_at,
-            other,
-            forming=forming,
+            selected.version,
+            selected.adopted_at,
+            other_preset,
+            forming=is_forming,
             coordinates=ctx.is_coordinator,
         )
-    versions_kept = [
-        (each.version, rules_name(load_charter(each.rules)), each.adopted_at)
-        for each in charters.history(ctx.tx, ctx.group.id)
-        if each.version is not None and each.adopted_at is not None
+    history = [
+        (adopted.version, rules_name(load_charter(adopted.rules)), adopted.adopted_at)
+        for adopted in charters.history(ctx.tx, ctx.group.id)
+        if adopted.version is not None and adopted.adopted_at is not None
     ]
     return overview.version(
-        ctx.group, charter, wanted.version, wanted.adopted_at, wanted.overrides, versions_kept
+        ctx.group, charter, selected.version, selected.adopted_at, selected.overrides, history
     )
 
 
 def needed_now(ctx: CommandContext[UnitOfWork], turnout: QuorumRule, method: str) -> group_rules.Needed:
-    """How many would have to vote in a poll that opens now, and takes a week."""
+    """Return how many members would have to vote in a one-week poll that opens now."""
     return group_rules.needed_in(ctx.tx, ctx.group.id, turnout, method, ctx.now, ctx.now + timedelta(days=7))
 
 
 def how_many_vote(ctx: CommandContext[UnitOfWork], charter: Charter) -> LazyText | None:
-    """Under these rules, in this group. None where the rules have no such number."""
-    terms = charter.terms
-    if terms.turnout is None:
+    """Describe a charter's quorum for the group's current size, or return None if it has no such rule."""
+    policy = charter.terms
+    if policy.turnout is None:
         return None
-    method = terms.methods[0]
-    return group_rules.turnout_words(terms.turnout, method, needed_now(ctx, terms.turnout, method))
+    method = policy.methods[0]
+    return group_rules.turnout_words(policy.turnout, method, needed_now(ctx, policy.turnout, method))
 
 
 def _other(ctx: CommandContext[UnitOfWork], command: Current, stored: StoredCharter) -> Reply:
@@ -91,7 +91,7 @@ def _other(ctx: CommandContext[UnitOfWork], command: Current, stored: StoredChar
 
 
 def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """In the details of a poll about other rules: a button that shows these rules."""
+    """Return a button that shows the proposed preset, for the details of a poll on a charter."""
     stored = charters.by_key(ctx.tx, poll.subject) if poll.purpose == PURPOSE else None
     if stored is None:
         return RelatedDetails()

@@ -1,4 +1,4 @@
-"""Three texts of a group's own: terms for contributions, a question for each proposal, and one for each member."""
+"""The participation policy: terms for contributions, and standing questions for proposals and members."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ feature = Feature[UnitOfWork](
         Lookup(
             commands.DECLARER,
             lookup.find_declarer,
-            lambda ctx, typed, suits: (),
+            lambda ctx, raw, accepts: (),
             str,
             within={"poll": proposal_question.within},
         ),

@@ -1,4 +1,4 @@
-"""The commands about a group's own texts, as people type them."""
+"""Command declarations for the participation policy."""
 
 from typing import Annotated, Final
 
@@ -8,9 +8,9 @@ from bot.i18n import Text
 from storage.polls.polls import Poll
 
 LONGEST: Final = 200
-"""Characters of each of the three texts."""
+"""Maximum length of the terms and of each standing question, in characters."""
 DECLARER: Final = "member with a statement"
-"""What the yearly timer finds."""
+"""The entity type that the yearly job looks up."""
 
 
 class Show(Command):
@@ -25,7 +25,7 @@ class Show(Command):
 
 
 class Set(Command):
-    """A text that is left out stays. "-", or an empty field in the window, takes it away."""
+    """An omitted text is kept. "-", or an empty form field, removes it."""
 
     path = "words set"
     aliases = ("manage words",)

@@ -1,4 +1,4 @@
-"""Scheduled work for statements of interest."""
+"""Scheduled jobs for statements of interest."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from storage.session import UnitOfWork
 
 def request_yearly_statement(ctx: CommandContext[UnitOfWork], member: tuple[int, Member]) -> None:
     """Ask a member to confirm a statement of interest that is a year old."""
-    group_id, seat = member
-    policies.ask_member(ctx.tx, group_id, seat.number, ctx.now)
-    policies.ask_in_a_year(ctx.tx, group_id, seat.number, ctx.now)
-    # It reads the same as last year, so it would not count as new.
-    delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=f"{ConfirmStatement.path} {group_id}")
+    group_id, membership = member
+    policies.ask_member(ctx.tx, group_id, membership.number, ctx.now)
+    policies.ask_in_a_year(ctx.tx, group_id, membership.number, ctx.now)
+    # The request has the same text as last year's, so it has to be marked as a repeat.
+    delivery_log.wake(ctx.tx, membership.person_id, ctx.now, repeat=f"{ConfirmStatement.path} {group_id}")

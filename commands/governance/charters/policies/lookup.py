@@ -1,4 +1,4 @@
-"""New."""
+"""Finding the member that a yearly job refers to."""
 
 from __future__ import annotations
 
@@ -12,9 +12,13 @@ from storage.session import UnitOfWork
 
 
 def find_declarer(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> tuple[int, Member]:
-    """The group and the seat, for a timer."""
+    """Return the group id and the membership for a job subject of the form "group id/participant".
+
+    Raises:
+        CommandError: The member has left, or the group is closed.
+    """
     group_id, number = map(int, typed.split("/"))
-    seat = memberships.find_by_number(ctx.tx, group_id, number)
-    if seat is None or people.get_group(ctx.tx, group_id).stage is GroupStatus.CLOSED:
+    membership = memberships.find_by_number(ctx.tx, group_id, number)
+    if membership is None or people.get_group(ctx.tx, group_id).stage is GroupStatus.CLOSED:
         raise not_found(Text("There is no such person."))
-    return group_id, seat
+    return group_id, membership

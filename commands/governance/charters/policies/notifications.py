@@ -1,4 +1,4 @@
-"""New."""
+"""Inbox items about statements of interest."""
 
 from __future__ import annotations
 
@@ -19,33 +19,34 @@ from storage.members import interests
 from storage.session import UnitOfWork
 
 ASKED_FOR: Final = timedelta(days=60)
-"""So long the yearly question waits in the inbox. Daily messages would tell it anew after 90 days."""
+"""How long the yearly request stays in the inbox. Daily notifications would repeat it after 90 days."""
 _QUOTED: Final = 200
-"""Characters of a statement that the inbox repeats."""
+"""Characters of a statement that an inbox item quotes."""
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    for asked in policies.of_person(ctx.tx, ctx.person.id or 0):
-        statement = interests.last(ctx.tx, asked.group_id, asked.participant, None)
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, asked.group_id)
-        own = make_button(Text("Details"), "member show", asked.group_id)
-        if not statement and asked.question:
-            answer = make_button(Text("Answer"), "member declare", asked.group_id)
+    """Yield the caller's requests to make a statement of interest or to confirm an existing one."""
+    for request in policies.of_person(ctx.tx, ctx.person.id or 0):
+        statement = interests.last(ctx.tx, request.group_id, request.participant, None)
+        group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, request.group_id)
+        details = make_button(Text("Details"), "member show", request.group_id)
+        if not statement and request.question:
+            answer = make_button(Text("Answer"), "member declare", request.group_id)
             yield InboxItem(
-                with_group_name(elsewhere, with_label(Text("The group asks:"), asked.question)),
+                with_group_name(group_name, with_label(Text("The group asks:"), request.question)),
                 (answer,),
-                page=own,
+                page=details,
             )
-        elif statement and ctx.now < asked.since + ASKED_FOR:
-            about: LazyText = (
-                verbatim(asked.question) if asked.question else Text("Your statement of interest:")
+        elif statement and ctx.now < request.since + ASKED_FOR:
+            label: LazyText = (
+                verbatim(request.question) if request.question else Text("Your statement of interest:")
             )
             text = Text(
                 "{about} “{statement}” {question}",
-                about=about,
+                about=label,
                 statement=textwrap.shorten(statement, _QUOTED, placeholder="…"),
                 question=Bold(Text("Is this still right?")),
             )
-            still = make_button(Text("Still right"), ConfirmStatement.path, asked.group_id)
-            change = make_button(Text("Change"), "member declare", asked.group_id)
-            yield InboxItem(with_group_name(elsewhere, text), (still, change), page=own)
+            confirm = make_button(Text("Still right"), ConfirmStatement.path, request.group_id)
+            change = make_button(Text("Change"), "member declare", request.group_id)
+            yield InboxItem(with_group_name(group_name, text), (confirm, change), page=details)

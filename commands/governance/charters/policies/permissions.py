@@ -1,4 +1,4 @@
-"""New."""
+"""The guard for answering the standing question about a proposal."""
 
 from __future__ import annotations
 
@@ -13,12 +13,19 @@ from storage.session import UnitOfWork
 
 
 def may_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
-    """Raises CommandError for others. Once the poll is over, an answer stays as people have read it."""
-    asked, seat = policies.of_poll(ctx.tx, poll.id), ctx.membership_or_none
-    if asked is None:
+    """Return a poll's standing question and answer, if the caller may edit the answer.
+
+    Raises:
+        CommandError: The poll has no question, the caller is neither its proposer nor a facilitator, or the
+            poll has ended, after which the answer must stay as voters saw it.
+    """
+    answer, membership = policies.of_poll(ctx.tx, poll.id), ctx.membership_or_none
+    if answer is None:
         raise CommandError(Text("The group has no question about this poll."))
-    if seat is None or (seat.number != poll.opener and seat.acts_as.rank < Role.FACILITATOR.rank):
+    if membership is None or (
+        membership.number != poll.opener and membership.acts_as.rank < Role.FACILITATOR.rank
+    ):
         raise permission_denied(Text("Only who asked or a facilitator can answer this."))
     if poll.ended_at is not None:
         raise CommandError(Text("This poll is over, so the answer stays as it is."))
-    return asked
+    return answer

@@ -1,0 +1,1 @@
+"""Rendering of charters in plain language."""

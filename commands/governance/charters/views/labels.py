@@ -1,4 +1,4 @@
-"""What each term of a charter is called, and its value in words."""
+"""Labels and value formatters for the settings of a charter."""
 
 from __future__ import annotations
 
@@ -109,4 +109,4 @@ TERMS: Final[tuple[Row, ...]] = (
     ("challenge", Text("Can be challenged for"), format_duration),
     ("ladder", Text("Who decides about a challenge"), _each(_step)),
 )
-"""Each term by its name, in the order in which a charter is shown."""
+"""The name, label and formatter of each setting, in display order."""

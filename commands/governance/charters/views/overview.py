@@ -1,4 +1,4 @@
-"""The rules of a group in plain words: in short, and each term with its source."""
+"""Rendering of a charter in plain language, as a summary or in full with sources."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from commands.polls.api.opening import group_rules
 
 
 def sourced(value: LazyText, source: str) -> LazyText:
-    """What we chose ourselves needs no source."""
+    """Append a value's source in parentheses, unless the value is Convenor's own default."""
     if source.startswith("our choice"):
         return value
     if source == OVERRIDE:
@@ -39,15 +39,15 @@ def sourced(value: LazyText, source: str) -> LazyText:
 
 
 def all_terms(charter: Charter) -> list[Block]:
-    """All of it, in plain words."""
+    """Render every setting and note of a charter, each with its source."""
     blocks: list[Block] = []
     if charter.preset not in OURS:
         blocks.append(Paragraph(Text("Source: {document}", document=charter.document)))
     blocks.append(Paragraph(_usual(charter)))
     blocks.append(FieldList(_rows(charter, charter.terms, "")))
-    for kind, terms in charter.kinds.items():
+    for kind, policy in charter.kinds.items():
         blocks.append(Paragraph(Text("For polls of the kind {kind}:", kind=Code(kind))))
-        blocks.append(FieldList(_rows(charter, terms, kind)))
+        blocks.append(FieldList(_rows(charter, policy, kind)))
     if charter.notes:
         blocks.append(Paragraph(Text("People look after these rules themselves:")))
     blocks += [Paragraph(sourced(verbatim(note.text), note.source)) for note in charter.notes]
@@ -57,27 +57,29 @@ def all_terms(charter: Charter) -> list[Block]:
 def _rows(charter: Charter, terms: PollPolicy, kind: str) -> tuple[tuple[LazyText, LazyText], ...]:
     given = terms.given()
     return tuple(
-        (label, sourced(words(given[name]), charter.source(name, kind)))
-        for name, label, words in labels.TERMS
+        (label, sourced(format_value(given[name]), charter.source(name, kind)))
+        for name, label, format_value in labels.TERMS
         if name in given
     )
 
 
 def unfit(method: str, missing: Sequence[str]) -> LazyText:
-    """Why a charter cannot be adopted: no poll by its method has these rules."""
-    called = {name: label for name, label, _ in labels.TERMS}
-    rules = (
-        Text("“{rule}”", rule=called[name]) if name in called else Text("{code}", code=Code(name))
+    """Format the error that a voting method does not support some of a charter's settings."""
+    label_by_name = {name: label for name, label, _ in labels.TERMS}
+    settings = (
+        Text("“{rule}”", rule=label_by_name[name])
+        if name in label_by_name
+        else Text("{code}", code=Code(name))
         for name in missing
     )
     return Text(
         "A poll by {method} has no such rule: {rules}. Leave it out.",
         method=Code(method),
-        rules=join_and(*rules),
+        rules=join_and(*settings),
     )
 
 
-# How we decide
+# The charter in force
 
 
 def rules(
@@ -91,16 +93,16 @@ def rules(
     forming: bool,
     coordinates: bool,
 ) -> Reply:
-    """The rules in force, in short. `other` are rules with which one can begin to look round."""
-    who = (
+    """Render a summary of the charter in force. The "Other rules" button opens `other_preset`."""
+    change_note = (
         Text("A coordinator can change these rules until the first poll has closed.")
         if forming
         else Text("Members change these rules by a poll.")
     )
-    whole = make_button(Text("Read all rules"), "group charter", group.id, all="yes")
+    read_all = make_button(Text("Read all rules"), "group charter", group.id, all="yes")
     others = make_button(Text("Other rules"), "group charter", group.id, preset=other)
-    how_many = make_button(Text("Change number"), "group charter turnout", group.id)
-    small = Text(
+    change_quorum = make_button(Text("Change number"), "group charter turnout", group.id)
+    footnote = Text(
         "{rules}. Version {version}, since {day}.",
         rules=rules_name(charter),
         version=version,
@@ -111,20 +113,22 @@ def rules(
             Heading(Text("How we decide")),
             Paragraph(how(charter)),
             Paragraph(Text("{quorum} {names}", quorum=_quorum(charter, turnout), names=_visible(charter))),
-            Paragraph(who),
-            ButtonRow((whole, *((how_many,) if turnout and coordinates else ()), others)),
-            Footnote(small),
+            Paragraph(change_note),
+            ButtonRow((read_all, *((change_quorum,) if turnout and coordinates else ()), others)),
+            Footnote(footnote),
         )
     )
 
 
 def _usual(charter: Charter) -> LazyText:
-    """What the usual poll needs to pass."""
     return group_rules.explain(charter.terms.ruled(charter.terms.methods[0]))
 
 
 def how(charter: Charter) -> LazyText:
-    """What passes, in a sentence or two. Rules that the group changed are put into words from what they are now."""
+    """Describe in a sentence or two what a proposal needs in order to pass.
+
+    Generic presets have a fixed description. Otherwise, or after overrides, it is generated from the settings.
+    """
     is_changed = any(source == OVERRIDE for name, source in charter.sources.items() if name != "turnout")
     match "" if is_changed else charter.preset:
         case "majority":
@@ -138,16 +142,16 @@ def how(charter: Charter) -> LazyText:
 
 
 def _quorum(charter: Charter, turnout: LazyText | None) -> LazyText:
-    terms = charter.terms
-    if terms.quorum:
-        return Text("{share} of the members must vote.", share=terms.quorum)
+    policy = charter.terms
+    if policy.quorum:
+        return Text("{share} of the members must vote.", share=policy.quorum)
     if turnout:
         return turnout
-    if terms.groups:
+    if policy.groups:
         return Plural(
             "At least {n} stakeholder group must vote, or all if there are fewer.",
             "At least {n} stakeholder groups must vote, or all if there are fewer.",
-            n=terms.groups,
+            n=policy.groups,
         )
     return Text("There is no quorum.")
 
@@ -170,7 +174,10 @@ def version(
     overrides: str,
     versions: Sequence[tuple[int, LazyText, datetime]],
 ) -> Reply:
-    """A version of the group's rules, all of it. `versions`: number, title, and since when."""
+    """Render one version of the group's charter in full, with a menu of the latest 25 versions.
+
+    `versions` holds the number, title and adoption time of each version.
+    """
     blocks: list[Block] = [Heading(rules_name(charter))]
     if overrides:
         blocks.append(Paragraph(Text("Chosen by the group: {overrides}", overrides=Code(overrides))))
@@ -178,10 +185,15 @@ def version(
     if len(versions) > 1:
         options = tuple(
             SelectOption(
-                Text("Version {version}: {title}, {day}", version=each, title=title, day=ShortDay(day)),
-                str(each),
+                Text(
+                    "Version {version}: {title}, {day}",
+                    version=version_number,
+                    title=title,
+                    day=ShortDay(day),
+                ),
+                str(version_number),
             )
-            for each, title, day in versions
+            for version_number, title, day in versions
         )
         blocks.append(
             Select(
@@ -193,7 +205,7 @@ def version(
     )
 
 
-# Other rules
+# Presets and changes
 
 
 def preset(
@@ -205,8 +217,8 @@ def preset(
     coordinates: bool,
     whole: bool,
 ) -> Reply:
-    """Rules that the group could use."""
-    options = tuple(SelectOption(rules_name(each), each.preset) for each in presets)
+    """Render a preset in brief or in full, with a menu of presets and, for coordinators, a button to use it."""
+    options = tuple(SelectOption(rules_name(candidate), candidate.preset) for candidate in presets)
     buttons = []
     if coordinates and charter.preset != current.preset:
         use = make_button(Text("Use these rules"), "group charter propose", group.id, preset=charter.preset)
@@ -230,7 +242,7 @@ def preset(
 
 
 def adopted(rules: Charter, turnout: LazyText | None, *undo: Button) -> Reply:
-    """To the coordinator who chose them."""
+    """Render the confirmation for a coordinator who has just changed the charter."""
     changed = with_label(Text("Changed:"), Text("your group uses {rules} now.", rules=rules_name(rules)))
     if turnout and rules.sources.get("turnout") == OVERRIDE:
         changed = Text("{said} {sentence}", said=changed, sentence=turnout)
@@ -238,18 +250,19 @@ def adopted(rules: Charter, turnout: LazyText | None, *undo: Button) -> Reply:
 
 
 def announced(group: Group, rules: Charter) -> tuple[Block, ...]:
-    """To everybody."""
+    """Render the announcement of a new charter to the group."""
     changed = with_label(Text("New rules:"), Text("{rules}.", rules=rules_name(rules)))
     return Paragraph(changed), ButtonRow((make_button(Text("How we decide"), "group charter", group.id),))
 
 
 def asks(confirm: Button, rules: Charter) -> Reply:
-    """Before the members are asked."""
+    """Render the question that a coordinator confirms before a charter is put to a vote."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
     buttons = ButtonRow((confirm, Button(Text("Keep our rules"), NO)))
     return Reply((Heading(rules_name(rules)), Paragraph(question), buttons))
 
 
 def proposed(poll: str, rules: Charter) -> Reply:
+    """Render the confirmation that a poll on a charter has been opened."""
     decides = Text("{poll} decides about {rules}.", poll=poll, rules=rules_name(rules))
     return Reply((StatusLine(Text("Posted:"), decides),))

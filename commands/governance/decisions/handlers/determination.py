@@ -1,5 +1,7 @@
-"""What a closed poll leads to: a decision at once, or an outcome that a person declares. The rules of the poll name the
-possible outcomes."""
+"""Turning a closed poll into a decision, either automatically or by a person's determination.
+
+The poll's rules name the possible designations.
+"""
 
 from __future__ import annotations
 
@@ -46,68 +48,85 @@ from storage.polls.polls import Poll, PollBase
 from storage.session import UnitOfWork
 
 LATEST = 5
-"""Outcomes that `/outcome` shows."""
+"""Number of recent outcomes that `/outcome` shows."""
 
 
 def poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
-    """Where the rules leave the outcome to a person, that person is asked. Otherwise what passes is a decision, if
-    it binds the group."""
-    tx, at, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.key)
+    """Record the decision of a closed poll, or ask for its outcome to be determined.
+
+    If the rules leave the outcome to a person, those who are eligible are notified. Otherwise a binding
+    poll that passed becomes a decision.
+    """
+    tx, now, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.key)
     assert poll is not None, "a poll that was just closed"
     if event.ending is PollEnding.WITHDRAWN:
         return
     if determination.leaves_outcome(poll):
         if _declare_unopposed(ctx, poll):
             return
-        due_at = deadline(at, group_rules.terms_of(tx, poll).determination or ANSWER_WITHIN)
-        pending_outcomes.keep(tx, poll.id, poll.group_id, at, due_at)
+        due_at = deadline(now, group_rules.terms_of(tx, poll).determination or ANSWER_WITHIN)
+        pending_outcomes.keep(tx, poll.id, poll.group_id, now, due_at)
         pending_outcomes.keep_parts(tx, poll.id)
-        for seat in determination.declarers(tx, poll):
-            delivery_log.wake(tx, seat.person_id, at)
-            delivery_log.wake(tx, seat.person_id, due_at)
+        for membership in determination.declarers(tx, poll):
+            delivery_log.wake(tx, membership.person_id, now)
+            delivery_log.wake(tx, membership.person_id, due_at)
     elif event.ending is PollEnding.PASSED and poll.binding:
         number = short_ids.next_number(tx, poll.group_id, "decision")
         facts: dict[str, AuditValue] = {"poll": poll.short}
-        if won := determination.winning_answers(poll):
-            facts["answers"] = list(won)
+        if winners := determination.winning_answers(poll):
+            facts["answers"] = list(winners)
         adopted = [row.poll for row in closed.parts(tx, poll.id) if results.get_outcome(tx, row).adopted]
         if adopted:
-            facts["parts"] = [part.part for part in adopted]
-        about = audit.NewEntity(poll.group_id, f"D-{number}")
-        seq = audit.log_event(ctx, "decision.adopted", about, facts, by=None)
+            facts["parts"] = [item.part for item in adopted]
+        entity = audit.NewEntity(poll.group_id, f"D-{number}")
+        seq = audit.log_event(ctx, "decision.adopted", entity, facts, by=None)
         _add(ctx, (poll, *adopted), number, seq)
 
 
 def _declare_unopposed(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """What a meeting agreed on and nobody opposed is declared by itself, in the first word of the rules that adopts it.
-    False: a person has to do it."""
+    """Adopt what a meeting agreed and nobody opposed, using the first fitting designation that adopts.
+
+    Returns:
+        False if a person has to determine the outcome.
+    """
     tx, evidence = ctx.tx, results.unopposed(ctx.tx, poll, ctx.now)
     if evidence is None:
         return False
-    known = known_outcomes(tx, poll)
-    word = next((each for each in known if meaning(each) and not why_excluded(each, known, evidence)), None)
-    if word is None:
+    designations = known_outcomes(tx, poll)
+    designation = next(
+        (
+            candidate
+            for candidate in designations
+            if meaning(candidate) and not why_excluded(candidate, designations, evidence)
+        ),
+        None,
+    )
+    if designation is None:
         return False
-    number, length = (
+    number, challenge_period = (
         short_ids.next_number(tx, poll.group_id, "decision"),
         group_rules.terms_of(tx, poll).challenge,
     )
-    until = deadline(ctx.now, length) if length else None
-    facts = {"poll": poll.short, "meeting": poll.agreed_in, **outcome_facts(Declared(word, adopted=True))}
-    if until:
-        facts["challenge_until"] = audit_chain.format_timestamp(until)
+    challenge_until = deadline(ctx.now, challenge_period) if challenge_period else None
+    facts = {
+        "poll": poll.short,
+        "meeting": poll.agreed_in,
+        **outcome_facts(Declared(designation, adopted=True)),
+    }
+    if challenge_until:
+        facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
     seq = audit.log_event(
         ctx, "decision.unopposed", audit.NewEntity(poll.group_id, f"D-{number}"), facts, by=None
     )
     (row,) = _add(ctx, [poll], number, seq)
-    row.outcome, row.challenge_until = word, until
+    row.outcome, row.challenge_until = designation, challenge_until
     return True
 
 
 def _add(
     ctx: CommandContext[UnitOfWork], asked: Sequence[PollBase], number: int, seq: int
 ) -> list[DecisionRow]:
-    """Add a decision for each poll or item, as its votes decided, and return the rows."""
+    """Add a decision for each poll or item, with the winners of its vote, and return the rows."""
     rows = [
         DecisionRow(
             key=ctx.generate_key(),
@@ -131,7 +150,7 @@ def _add(
 
 @frozen
 class Declared:
-    """An outcome in its word, and what it means: adopted or not, or the answers that won."""
+    """A designation together with its meaning: whether the proposal is adopted, and which options won."""
 
     outcome: str
     adopted: bool
@@ -139,46 +158,48 @@ class Declared:
 
 
 def read_outcome(ctx: CommandContext[UnitOfWork], poll: Poll, typed: str, means: str) -> Declared:
-    """The outcome that was typed. Raises CommandError where its word does not say what comes of the proposal, and `means`
-    does not either."""
-    outcome = _read_word(ctx, poll, typed)
-    choices = determination.meanings(poll, outcome)
+    """Parse a designation and, if it does not imply one, its meaning.
+
+    Raises:
+        CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
+    """
+    designation = _read_word(ctx, poll, typed)
+    choices = determination.meanings(poll, designation)
     if not choices:
-        has_casting_vote = outcome in determination.tied_answers(poll)
-        won = (outcome,) if has_casting_vote else ()
-        return Declared(outcome, adopted=has_casting_vote or meaning(outcome) is True, won=won)
-    named = {
+        has_casting_vote = designation in determination.tied_answers(poll)
+        winners = (designation,) if has_casting_vote else ()
+        return Declared(designation, adopted=has_casting_vote or meaning(designation) is True, won=winners)
+    by_label = {
         normalize_name(label): choice for choice in choices for label in (choice, *results.called(choice))
     }
-    chosen = named.get(normalize_name(means))
+    chosen = by_label.get(normalize_name(means))
     if chosen is None:
         offered = ((results.outcome_name(choice), choice) for choice in choices)
         raise invalid_argument("means", Text("What does it mean?"), *offered)
-    won = (chosen,) if chosen in poll.options else ()
-    return Declared(outcome, adopted=chosen != NOT_ADOPTED, won=won)
+    winners = (chosen,) if chosen in poll.options else ()
+    return Declared(designation, adopted=chosen != NOT_ADOPTED, won=winners)
 
 
 def _read_word(ctx: CommandContext[UnitOfWork], poll: Poll, typed: str) -> str:
-    """The word of the outcome. Raises CommandError where there is none such, or where votes contradict it."""
-    known, word = known_outcomes(ctx.tx, poll), normalize_name(typed)
-    chosen = find_outcome(typed, known) or next(
-        (each for each in known if word in results.called(each)), None
+    designations, normalized = known_outcomes(ctx.tx, poll), normalize_name(typed)
+    chosen = find_outcome(typed, designations) or next(
+        (designation for designation in designations if normalized in results.called(designation)), None
     )
     if chosen is None:
-        names = join_and(*map(results.outcome_name, known))
+        names = join_and(*map(results.outcome_name, designations))
         text = Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=typed, there=names)
         raise invalid_argument("designation", text)
-    if why := why_excluded(chosen, known, determination.evidence(ctx.tx, poll)):
+    if reason := why_excluded(chosen, designations, determination.evidence(ctx.tx, poll)):
         outcome = results.outcome_name(chosen)
-        text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=why)
-        if why is Cause.UNHEARD:
+        text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=reason)
+        if reason is Cause.UNHEARD:
             raise CommandError(text, buttons=results.answer_buttons(ctx.tx, poll.group_id, poll.id))
         raise invalid_argument("designation", text)
     return chosen
 
 
 def outcome_facts(declared: Declared) -> dict[str, AuditValue]:
-    """For the record."""
+    """Return the audit entry facts that describe an outcome."""
     facts: dict[str, AuditValue] = {
         "outcome": declared.outcome,
         "adopted": "yes" if declared.adopted else "no",
@@ -186,38 +207,41 @@ def outcome_facts(declared: Declared) -> dict[str, AuditValue]:
     return {**facts, "answers": list(declared.won)} if declared.won else facts
 
 
-# It is declared
+# Determination by a person
 
 
 def declare(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+    """Determine the outcome of one poll or item, which may replace an outcome that was set aside."""
     poll, tx = command.poll, ctx.tx
     require_can_determine(ctx, poll)
-    typed, reasons = command.designation, command.rationale
-    if not reasons:
+    raw, rationale = command.designation, command.rationale
+    if not rationale:
         raise invalid_argument("rationale", Text("Say how you weighed the objections."))
-    declared = read_outcome(ctx, poll, typed, command.means)
-    before, length = decisions.of_poll(tx, poll.id), group_rules.terms_of(tx, poll).challenge
-    until = deadline(ctx.now, length) if length else None
+    outcome = read_outcome(ctx, poll, raw, command.means)
+    before, challenge_period = decisions.of_poll(tx, poll.id), group_rules.terms_of(tx, poll).challenge
+    challenge_until = deadline(ctx.now, challenge_period) if challenge_period else None
     number = before.number if before else number_of(tx, poll)
-    facts: dict[str, AuditValue] = {"poll": poll.short, **outcome_facts(declared)}
-    if until:
-        facts["challenge_until"] = audit_chain.format_timestamp(until)
-    about = audit.NewEntity(poll.group_id, short_id("D", number, poll.part))
-    seq = audit.log_event(ctx, "decision.determined", about, facts, rationale=reasons)
-    store(ctx, [poll], number, seq, declared, until, before)
+    facts: dict[str, AuditValue] = {"poll": poll.short, **outcome_facts(outcome)}
+    if challenge_until:
+        facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
+    entity = audit.NewEntity(poll.group_id, short_id("D", number, poll.part))
+    seq = audit.log_event(ctx, "decision.determined", entity, facts, rationale=rationale)
+    store(ctx, [poll], number, seq, outcome, challenge_until, before)
     pending_outcomes.forget(tx, poll.id)
     if poll.part_of is None or before is not None:
         results.announce_again(ctx, poll)
     else:
         settle_whole(ctx, polls.get_parent_poll(tx, poll), seq, None, has_reasons=False)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    return Reply.of(cards.declared(poll, results.get_outcome(tx, poll).word, until))
+    return Reply.of(cards.declared(poll, results.get_outcome(tx, poll).word, challenge_until))
 
 
 def number_of(tx: UnitOfWork, poll: Poll) -> int:
-    """The number of a new decision. The parts of a whole share one."""
-    others = decisions.of_parts(tx, poll.part_of or poll.id)
-    return others[0].number if others else short_ids.next_number(tx, poll.group_id, "decision")
+    """Return the number for a poll's new decision. All items of a multipart poll share one number."""
+    item_decisions = decisions.of_parts(tx, poll.part_of or poll.id)
+    return (
+        item_decisions[0].number if item_decisions else short_ids.next_number(tx, poll.group_id, "decision")
+    )
 
 
 def store(
@@ -229,7 +253,17 @@ def store(
     until: datetime | None,
     before: Decision | None = None,
 ) -> None:
-    """The entry `seq` of the record declares this outcome of a poll, or of parts. `before` was set aside."""
+    """Store the same determined outcome for a poll or for several items.
+
+    Args:
+        ctx: The context of the person who determined it.
+        decided_polls: The poll, or the items, that have this outcome.
+        number: The number of the decision.
+        seq: The audit entry that holds the rationale.
+        outcome: The designation and its meaning.
+        challenge_until: The deadline for challenges, or None if there is none.
+        set_aside: A decision that was set aside, which is updated instead of adding a new one.
+    """
     rows = [decisions.to_change(ctx.tx, before, seq, ctx.now)] if before else _add(ctx, asked, number, seq)
     for row in rows:
         row.outcome, row.adopted, row.won = declared.outcome, declared.adopted, declared.won
@@ -242,12 +276,16 @@ def store(
 def settle_whole(
     ctx: CommandContext[UnitOfWork], whole: Poll, seq: int, until: datetime | None, *, has_reasons: bool
 ) -> None:
-    """Once no part waits, the decision on the whole is written and announced. It has no outcome of its own, so it never
-    has to follow its parts. `has_reasons`: those in the entry `seq` are for the whole, not for its last part."""
-    known = decisions.of_parts(ctx.tx, whole.id)
-    if len(known) < sum(part.state == "closed" for part in polls.list_items(ctx.tx, whole.id)):
+    """Add and announce the decision on a multipart poll once every item has an outcome.
+
+    That decision has no outcome of its own, so it never has to be kept in step with its items.
+    `has_rationale` says that the rationale in audit entry `seq` covers the entire poll, not only its last
+    item.
+    """
+    item_decisions = decisions.of_parts(ctx.tx, whole.id)
+    if len(item_decisions) < sum(item.state == "closed" for item in polls.list_items(ctx.tx, whole.id)):
         return
-    (row,) = _add(ctx, [whole], known[0].number, seq)
+    (row,) = _add(ctx, [whole], item_decisions[0].number, seq)
     row.declared_by, row.rationale_seq, row.challenge_until = (
         ctx.membership.number,
         seq if has_reasons else 0,
@@ -258,17 +296,17 @@ def settle_whole(
 
 
 def waiting_outcomes(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """`/outcome` shows what waits to be declared, then the latest outcomes."""
+    """Reply to a bare `/outcome` with pending and recent outcomes, or return None outside a group."""
     if ctx.group_or_none is None:
         return None
-    waiting = [
+    pending = [
         cards.to_declare(poll, determination.evidence(ctx.tx, poll), None)
         if can_use(ctx, get_signature(Determine)) and passes_guard(require_can_determine, ctx, poll)
-        else cards.awaited(poll, [seat.name for seat in determination.declarers(ctx.tx, poll)])
-        for each in pending_outcomes.within(ctx.tx, ctx.group.id)
-        if (poll := polls.find_in_any_group(ctx.tx, each.poll_key)) is not None
+        else cards.awaited(poll, [membership.name for membership in determination.declarers(ctx.tx, poll)])
+        for pending_outcome in pending_outcomes.within(ctx.tx, ctx.group.id)
+        if (poll := polls.find_in_any_group(ctx.tx, pending_outcome.poll_key)) is not None
     ]
     latest = closed.decided(ctx.tx, ctx.group.id, "", LATEST * 4)
-    declared = ((row.decision, row) for row in latest if row.decision and row.decision.is_declared)
-    told = [(decision, results.get_outcome(ctx.tx, row)) for decision, row in islice(declared, LATEST)]
-    return Reply(cards.outcomes(waiting, told))
+    determined = ((row.decision, row) for row in latest if row.decision and row.decision.is_declared)
+    recent = [(decision, results.get_outcome(ctx.tx, row)) for decision, row in islice(determined, LATEST)]
+    return Reply(cards.outcomes(pending, recent))

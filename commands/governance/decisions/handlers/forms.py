@@ -1,4 +1,4 @@
-"""New."""
+"""Customisation of the forms that determine, change, rule on and supersede decisions."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from storage.session import UnitOfWork
 
 
 def declaring_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """It asks what the outcome means where one of the words leaves that open, and only if all do, it has to be said."""
+    """Adapt the form for determining an outcome to the poll's items, votes and designations."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return window
@@ -36,6 +36,7 @@ def declaring_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], 
 
 
 def _with_meaning(ctx: CommandContext[UnitOfWork], poll: Poll, window: Form) -> Form:
+    """Drop the meaning field if no designation needs it, and require it if all of them do."""
     possible = [determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll)]
     if not any(possible):
         return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
@@ -45,7 +46,11 @@ def _with_meaning(ctx: CommandContext[UnitOfWork], poll: Poll, window: Form) -> 
 
 
 def changing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """The window of **Change outcome**; that of **Keep outcome** knows the outcome and asks only why."""
+    """Adapt the form for responding to a challenge.
+
+    "Keep outcome" supplies the designation, so its form asks only for reasons. "Change outcome" also
+    requires a new designation.
+    """
     if known.get("designation"):
         return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
     if (decision := known.get("decision")) is not None:
@@ -59,13 +64,17 @@ def changing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: 
 
 
 def ruling(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """The window has the words of the button that opened it."""
+    """Give the form for deciding an appeal the label of the button that opened it."""
     label = dict(RULINGS).get(known.get("disposition", ""))
     return replace(window, title=label, submit=label) if label else window
 
 
 def replacing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """Only later decisions can replace one."""
+    """Offer only later decisions in the form for superseding a decision.
+
+    Raises:
+        CommandError: The menu would be empty.
+    """
     earlier: Decision | None = known.get("decision")
 
     def is_later(choice: Suggestion) -> bool:

@@ -1,5 +1,7 @@
-"""Follow-up: facilitators say how far a decision is carried out, its actions speak for themselves, and somebody is
-asked each quarter."""
+"""Handlers that track the implementation of decisions.
+
+Facilitators post status updates, action items contribute automatically, and an update is requested each quarter.
+"""
 
 from __future__ import annotations
 
@@ -47,89 +49,106 @@ from storage.session import UnitOfWork
 
 
 def brief(tx: UnitOfWork, decision: Decision, at: datetime) -> Text | None:
-    """For the end of its line in a list. None where nobody has followed it up, or it no longer counts."""
-    whole = whole_of(tx, decision)
-    if whole is None or not decision.is_in_force:
+    """Return a decision's brief implementation status, or None if it is untracked or not in force."""
+    parent = whole_of(tx, decision)
+    if parent is None or not decision.is_in_force:
         return None
-    return views.brief(_of_part(history_of(tx, whole), decision).progress(at))
+    return views.brief(_of_part(history_of(tx, parent), decision).progress(at))
 
 
 def _of_part(history: History, decision: Decision) -> History:
-    """Only this part, where the decision is one."""
+    """Restrict a history to one item if the decision is about an item."""
     if not decision.part:
         return history
-    actions = {each.number: each for each in history.actions.values() if each.poll == decision.poll}
-    steps = [
-        step for step in history.steps if isinstance(step, implementation.Update) or step.number in actions
+    action_items = {
+        action_item.number: action_item
+        for action_item in history.actions.values()
+        if action_item.poll == decision.poll
+    }
+    events = [
+        event
+        for event in history.steps
+        if isinstance(event, implementation.Update) or event.number in action_items
     ]
     adopted = [number for number in history.adopted if number == decision.part]
-    return replace(history, adopted=adopted, steps=steps, actions=actions)
+    return replace(history, adopted=adopted, steps=events, actions=action_items)
 
 
 def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
-    """In the details of a decision, and on its page."""
-    whole = whole_of(ctx.tx, decision)
-    if whole is None:
+    """Render the implementation section of a decision's details or page. It is empty if untracked."""
+    parent = whole_of(ctx.tx, decision)
+    if parent is None:
         return ()
-    history = _of_part(history_of(ctx.tx, whole), decision)
-    now = history.progress(ctx.now)
-    if not now.is_followed:
+    history = _of_part(history_of(ctx.tx, parent), decision)
+    progress = history.progress(ctx.now)
+    if not progress.is_followed:
         return ()
     if not ctx.is_page or decision.part:
-        return (views.summary(history, now),)
-    return views.page(history, now, ctx.group.zone)
+        return (views.summary(history, progress),)
+    return views.page(history, progress, ctx.group.zone)
 
 
 def buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
-    """**Follow-up** for a facilitator, and **Add action** for each member."""
-    seat = ctx.membership_or_none
-    if seat is None or seat.acts_as.rank < Role.MEMBER.rank or not passes_guard(may_follow_up, ctx, decision):
+    """List the caller's buttons for an adopted decision: "Add action", and "Follow-up" for facilitators."""
+    membership = ctx.membership_or_none
+    if (
+        membership is None
+        or membership.acts_as.rank < Role.MEMBER.rank
+        or not passes_guard(may_follow_up, ctx, decision)
+    ):
         return ()
-    facilitates = seat.acts_as.rank >= Role.FACILITATOR.rank
-    return *((views.follow_up(decision),) if facilitates else ()), views.add_action(decision)
+    is_facilitator = membership.acts_as.rank >= Role.FACILITATOR.rank
+    return *((views.follow_up(decision),) if is_facilitator else ()), views.add_action(decision)
 
 
-# A facilitator says how far it is
+# Status updates
 
 
 def status(ctx: CommandContext[UnitOfWork], command: Status) -> Reply:
-    whole = may_follow_up(ctx, command.decision)
-    history = history_of(ctx.tx, whole)
-    said, note = command.state, command.note
+    """Record a facilitator's status update for a decision or some of its items, and offer to undo it."""
+    parent = may_follow_up(ctx, command.decision)
+    history = history_of(ctx.tx, parent)
+    assignments, note = command.state, command.note
     before = history.progress(ctx.now)
-    states = _states_by_part(command.decision, history, before, said)
-    if ImplementationStatus.STOPPED in states.values() and get_poll(ctx.tx, whole).people:
+    statuses = _states_by_part(command.decision, history, before, assignments)
+    if ImplementationStatus.STOPPED in statuses.values() and get_poll(ctx.tx, parent).people:
         raise CommandError(
             Text("The members decided this about an office. Only an election or a recall changes it.")
         )
-    is_fresh = before.updated_at is not None and ctx.now - before.updated_at < DAY
-    if states and (is_fresh or not before.is_open):  # Later, "still under way" is news.
-        said_before = {
-            n: (part.state, part.note)
-            for n, part in before.parts.items()
+    is_recent = before.updated_at is not None and ctx.now - before.updated_at < DAY
+    # After a day, repeating an open status is a valid update.
+    if statuses and (is_recent or not before.is_open):
+        reported = {
+            number: (item.state, item.note)
+            for number, item in before.parts.items()
             if not (
-                part.may_be_done or (part.actions and part.state is ImplementationStatus.UNDER_WAY)
-            )  # Actions say so.
+                item.may_be_done or (item.actions and item.state is ImplementationStatus.UNDER_WAY)
+            )  # These statuses come from action items, so a facilitator may confirm them.
         }
-        require_change(said_before, said_before | {n: (state, note) for n, state in states.items()})
-    seq = _write(ctx, whole, states, note)
-    was = {number: before.parts[number].state for number in states}
-    undo = make_undo_buttons(ctx, Status, decision=whole.key, seq=seq, was=was) if states else ()
-    now = _plan(ctx, whole)
-    offered = ButtonRow((*undo, *buttons(ctx, whole)))
-    return Reply((*views.saved(whole, history, now, note, is_new=bool(states)), offered))
+        require_change(reported, reported | {number: (status, note) for number, status in statuses.items()})
+    seq = _write(ctx, parent, statuses, note)
+    previous = {number: before.parts[number].state for number in statuses}
+    undo = make_undo_buttons(ctx, Status, decision=parent.key, seq=seq, was=previous) if statuses else ()
+    progress = _plan(ctx, parent)
+    button_row = ButtonRow((*undo, *buttons(ctx, parent)))
+    return Reply((*views.saved(parent, history, progress, note, is_new=bool(statuses)), button_row))
 
 
 def _states_by_part(
     decision: Decision, history: History, before: Progress, said: Said
 ) -> dict[str, ImplementationStatus]:
-    """What is said of each part. "Others" are those that are still open: no update takes back what is done, unless it
-    names it. Raises CommandError."""
-    states: dict[str, ImplementationStatus] = {}
-    known = [decision.part] if decision.part else [*history.titles]
-    for state, which in (each for each in said if each[1] not in ("", OTHERS)):
+    """Return the new status of each affected item, by item number.
+
+    "Others" means the items that are still open, so a finished item is reopened only if it is named.
+
+    Raises:
+        CommandError: An item is unknown, was not adopted, or is named twice.
+    """
+    statuses: dict[str, ImplementationStatus] = {}
+    known_numbers = [decision.part] if decision.part else [*history.titles]
+    for status, raw_numbers in (assignment for assignment in said if assignment[1] not in ("", OTHERS)):
         try:
-            numbers = item_lists.read_numbers(which, known)
+            numbers = item_lists.read_numbers(raw_numbers, known_numbers)
         except item_lists.UnknownPart as unknown:
             raise invalid_argument(
                 "state", Text("There is no part {part} here.", part=unknown.args[0])
@@ -137,70 +156,76 @@ def _states_by_part(
         adopted = [number for number in numbers if number in before.parts]
         if not adopted:
             raise invalid_argument("state", Text("Part {part} was not adopted.", part=numbers[0]))
-        if twice := [number for number in adopted if number in states]:
-            raise invalid_argument("state", Text("You name part {part} twice.", part=twice[0]))
-        states |= dict.fromkeys(adopted, state)
-    for state, _ in (each for each in said if each[1] in ("", OTHERS)):
+        if duplicates := [number for number in adopted if number in statuses]:
+            raise invalid_argument("state", Text("You name part {part} twice.", part=duplicates[0]))
+        statuses |= dict.fromkeys(adopted, status)
+    for status, _ in (assignment for assignment in said if assignment[1] in ("", OTHERS)):
         others = [
-            number for number, part in before.parts.items() if part.state.is_open and number not in states
+            number for number, item in before.parts.items() if item.state.is_open and number not in statuses
         ]
         if decision.part:
             others = [decision.part]
-        states = dict.fromkeys(others or ([] if states else before.parts), state) | states
-    return states
+        statuses = dict.fromkeys(others or ([] if statuses else before.parts), status) | statuses
+    return statuses
 
 
 def _write(
     ctx: CommandContext[UnitOfWork], whole: Decision, states: Mapping[str, ImplementationStatus], note: str
 ) -> int:
-    by_state = {
-        state.value: [each for each in states if states[each] is state] for state in ImplementationStatus
+    by_status = {
+        status.value: [number for number in states if states[number] is status]
+        for status in ImplementationStatus
     }
     facts: dict[str, AuditValue] = {}
     if WHOLE in states:
         facts["state"] = states[WHOLE].value
     elif states:
-        facts["parts"] = {state: list(numbers) for state, numbers in by_state.items() if numbers}
+        facts["parts"] = {status: list(numbers) for status, numbers in by_status.items() if numbers}
     return audit.log_event(ctx, implementation.UPDATED, whole, facts, note=note)
 
 
 def take_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    """**Undo**."""
-    whole = decisions.by_key(ctx.tx, before["decision"])
-    assert whole is not None, "a decision is never deleted"
-    history = history_of(ctx.tx, whole)
-    if not whole.is_in_force or history.steps[-1].seq != before["seq"]:
+    """Restore the statuses from before an update, unless the decision or its progress has since changed."""
+    parent = decisions.by_key(ctx.tx, before["decision"])
+    assert parent is not None, "a decision is never deleted"
+    history = history_of(ctx.tx, parent)
+    if not parent.is_in_force or history.steps[-1].seq != before["seq"]:
         raise undo_conflict_error()
-    _write(ctx, whole, {number: ImplementationStatus(state) for number, state in before["was"].items()}, "")
-    return Reply((views.summary(history, _plan(ctx, whole)), ButtonRow(buttons(ctx, whole))))
+    _write(
+        ctx, parent, {number: ImplementationStatus(status) for number, status in before["was"].items()}, ""
+    )
+    return Reply((views.summary(history, _plan(ctx, parent)), ButtonRow(buttons(ctx, parent))))
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """A field for each state, where the decision has parts. People write only what has changed."""
+    """Adapt the status form: a menu for a single decision, or a field per status for a multipart one.
+
+    In a multipart decision's fields, users enter only the items that have changed.
+    """
     decision: Decision | None = known.get("decision")
-    state = next((field for field in form.fields if field.name == "state"), None)
-    if decision is None or state is None:
+    status_field = next((field for field in form.fields if field.name == "state"), None)
+    if decision is None or status_field is None:
         return form
     history = history_of(ctx.tx, may_follow_up(ctx, decision))
     form = replace(form, kept=tuple({**dict(form.kept), "decision": decision.short}.items()))
-    others = tuple(field for field in form.fields if field.name == "note")
+    note_fields = tuple(field for field in form.fields if field.name == "note")
     if decision.part or not history.titles:
-        choices = tuple(Suggestion(each.value, label) for each, label in SETTABLE.items())
-        value = next((each.value for each, _ in known.get("state", ())), "")
-        asked = replace(state, input=FieldType.MENU, choices=choices, value=value, hint=None)
-        return replace(form, question=verbatim(decision.question), fields=(asked, *others))
-    now = history.progress(ctx.now)
-    typed = dict(item.strip().partition("=")[::2] for item in state.value.split("|"))
+        choices = tuple(Suggestion(status.value, label) for status, label in SETTABLE.items())
+        value = next((status.value for status, _ in known.get("state", ())), "")
+        menu = replace(status_field, input=FieldType.MENU, choices=choices, value=value, hint=None)
+        return replace(form, question=verbatim(decision.question), fields=(menu, *note_fields))
+    progress = history.progress(ctx.now)
+    entered = dict(assignment.strip().partition("=")[::2] for assignment in status_field.value.split("|"))
     fields = (
         FormField(
-            f"state {each}=",
-            LABELS[each],
-            value=typed.get(each, ""),
-            hint=views.hint(history, now, each),
-            fault=None if place else state.fault,
+            f"state {status}=",
+            LABELS[status],
+            value=entered.get(status, ""),
+            hint=views.hint(history, progress, status),
+            fault=None if index else status_field.fault,
             most=400,
         )
-        for place, each in enumerate(
+        for index, status in enumerate(
             (
                 ImplementationStatus.DONE,
                 ImplementationStatus.UNDER_WAY,
@@ -209,46 +234,54 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
             )
         )
     )
-    return replace(form, question=verbatim(decision.question), fields=(*fields, *others), faults=())
+    return replace(form, question=verbatim(decision.question), fields=(*fields, *note_fields), faults=())
 
 
-# Somebody is asked
+# Requests for status updates
 
 
 def action_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
-    whole = decisions.of_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll, "p")[0])
-    if whole is not None:
-        _plan(ctx, whole, is_answered=False)
-        webhooks.compare_soon(ctx.tx, whole.group_id, whole.short, ctx.now)
+    """Reschedule status requests and check for webhook events after a decision's action item changes."""
+    parent = decisions.of_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll, "p")[0])
+    if parent is not None:
+        _plan(ctx, parent, is_answered=False)
+        webhooks.compare_soon(ctx.tx, parent.group_id, parent.short, ctx.now)
 
 
 def needs_follow_up(whole: Decision, history: History, now: Progress) -> bool:
-    """A decision without parts may need no work, so it counts only once somebody has followed it up."""
+    """Return whether facilitators should be asked for status updates on a decision.
+
+    A decision without items may need no work, so it qualifies only once it is tracked.
+    """
     return whole.is_in_force and now.is_open and (bool(history.titles) or now.is_followed)
 
 
 def _plan(ctx: CommandContext[UnitOfWork], whole: Decision, *, is_answered: bool = True) -> Progress:
-    """Facilitators are asked at once where the last action of a part is done, and else a quarter after their last
-    word."""
-    ctx.tx.write_deferred()  # The newest entry counts.
+    """Schedule the next status request, and return the current progress.
+
+    Facilitators are asked at once if an item's last action item is complete, and otherwise a quarter after
+    the last update.
+    """
+    ctx.tx.write_deferred()  # The history must include the audit entry that was just added.
     history = history_of(ctx.tx, whole)
-    now = history.progress(ctx.now)
-    due_at = (now.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
+    progress = history.progress(ctx.now)
+    due_at = (progress.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
     outbox.cancel_jobs(ctx.tx, REQUEST_PROGRESS_JOB, whole.key)
-    if not needs_follow_up(whole, history, now):
+    if not needs_follow_up(whole, history, progress):
         implementation.ask(ctx.tx, whole.id, None)
-        return now
-    if any(part.may_be_done for part in now.parts.values()):
+        return progress
+    if any(item.may_be_done for item in progress.parts.values()):
         ask_for_progress(ctx, whole, again=False)
     elif is_answered or due_at > ctx.now:
         implementation.ask(ctx.tx, whole.id, None)
     outbox.schedule_job(
         ctx.tx, REQUEST_PROGRESS_JOB, whole.key, due_at if due_at > ctx.now else ctx.now + FOLLOW_UP_EVERY
     )
-    return now
+    return progress
 
 
 def ask_for_progress(ctx: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
+    """Ask all facilitators for a status update. With `repeat`, notify those who were asked before too."""
     implementation.ask(ctx.tx, whole.id, ctx.now)
-    for seat in memberships.list_facilitators(ctx.tx, whole.group_id):
-        delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=whole.key if again else "")
+    for membership in memberships.list_facilitators(ctx.tx, whole.group_id):
+        delivery_log.wake(ctx.tx, membership.person_id, ctx.now, repeat=whole.key if again else "")

@@ -1,4 +1,7 @@
-"""The outcomes of all parts of a poll, declared together: `full consensus = others, consensus = 2, 5, 12 to 15`."""
+"""Determining the outcomes of all items of a multipart poll at once.
+
+The input has the form `full consensus = others, consensus = 2, 5, 12 to 15`.
+"""
 
 from __future__ import annotations
 
@@ -35,130 +38,145 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 MOST_NAMED: Final = 15
-"""Numbers in a hint, which has 100 characters."""
+"""Maximum number of item numbers in a hint, which is limited to 100 characters."""
 OTHERS: Final = Text("others")
-"""Typed for all parts that are named nowhere else."""
+"""The keyword for all items that are not named explicitly."""
 
 
 @frozen
 class Named:
-    """One outcome, and its parts."""
+    """An outcome and the items that it applies to."""
 
     declared: Declared
     parts: tuple[Poll, ...]
 
 
 def declare(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+    """Determine the outcome of a poll, or of all pending items if it is a multipart poll."""
     return _declare_parts(ctx, command) if command.poll.parts else determination.declare(ctx, command)
 
 
 def _declare_parts(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
-    whole, tx = command.poll, ctx.tx
-    permissions.require_can_determine(ctx, whole)
-    waiting = _waiting(tx, whole)
-    named = _read(ctx, whole, waiting, command.designation, command.means)
-    length = group_rules.terms_of(tx, whole).challenge
-    until = deadline(ctx.now, length) if length else None
-    number = determination.number_of(tx, whole)
+    parent, tx = command.poll, ctx.tx
+    permissions.require_can_determine(ctx, parent)
+    pending = _waiting(tx, parent)
+    assignments = _read(ctx, parent, pending, command.designation, command.means)
+    challenge_period = group_rules.terms_of(tx, parent).challenge
+    until = deadline(ctx.now, challenge_period) if challenge_period else None
+    number = determination.number_of(tx, parent)
     facts: dict[str, AuditValue] = {
-        "poll": whole.short,
+        "poll": parent.short,
         "outcomes": [
-            {**outcome_facts(each.declared), "parts": [part.part for part in each.parts]} for each in named
+            {**outcome_facts(assignment.declared), "parts": [item.part for item in assignment.parts]}
+            for assignment in assignments
         ],
     }
     if until:
         facts["challenge_until"] = audit_chain.format_timestamp(until)
-    about = audit.NewEntity(whole.group_id, f"D-{number}")
-    seq = audit.log_event(ctx, "decision.determined", about, facts, rationale=command.rationale)
-    for each in named:
-        determination.store(ctx, each.parts, number, seq, each.declared, until)
-    determination.settle_whole(ctx, whole, seq, until, has_reasons=True)
-    outbox.refresh_cards(tx, "poll card", whole.key)
-    outcome = results.get_outcome(tx, whole)
-    saved = cards.declared(whole, outcome.word, until)
+    entity = audit.NewEntity(parent.group_id, f"D-{number}")
+    seq = audit.log_event(ctx, "decision.determined", entity, facts, rationale=command.rationale)
+    for assignment in assignments:
+        determination.store(ctx, assignment.parts, number, seq, assignment.declared, until)
+    determination.settle_whole(ctx, parent, seq, until, has_reasons=True)
+    outbox.refresh_cards(tx, "poll card", parent.key)
+    outcome = results.get_outcome(tx, parent)
+    saved = cards.declared(parent, outcome.word, until)
     return Reply.of(join_lines(saved, outcome.levels) if outcome.levels else saved)
 
 
 def _waiting(tx: UnitOfWork, whole: Poll) -> list[Poll]:
-    """The parts that have no outcome yet."""
-    known = {each.poll_id for each in decisions.of_parts(tx, whole.id)}
+    decided_ids = {decision.poll_id for decision in decisions.of_parts(tx, whole.id)}
     return [
-        part for part in polls.list_items(tx, whole.id) if part.state == "closed" and part.id not in known
+        item
+        for item in polls.list_items(tx, whole.id)
+        if item.state == "closed" and item.id not in decided_ids
     ]
 
 
 def _read(
     ctx: CommandContext[UnitOfWork], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
 ) -> Sequence[Named]:
-    """Raises CommandError where a part has no outcome or two, or its votes contradict it."""
-    known, by_number = known_outcomes(ctx.tx, whole), {part.part: part for part in waiting}
+    """Group the pending items by the outcome that the input gives them.
+
+    Raises:
+        CommandError: An item has no outcome or two, or its votes contradict the outcome.
+    """
+    designations, by_number = known_outcomes(ctx.tx, whole), {item.part: item for item in waiting}
     chosen: dict[str, str] = {}
-    rest = ""
-    for item in filter(None, map(str.strip, typed.split("|"))):
-        name, _, which = (text.strip() for text in item.partition("="))
-        outcome = find_outcome(name, known)
+    default = ""
+    for clause in filter(None, map(str.strip, typed.split("|"))):
+        name, _, raw_numbers = (text.strip() for text in clause.partition("="))
+        outcome = find_outcome(name, designations)
         if outcome is None:
-            there = join_and(*map(results.outcome_name, known))
+            choices = join_and(*map(results.outcome_name, designations))
             raise invalid_argument(
                 "designation",
-                Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=there),
+                Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=choices),
             )
-        if item_lists.means_others(which):
-            rest = outcome
+        if item_lists.means_others(raw_numbers):
+            default = outcome
             continue
         try:
-            numbers = item_lists.read_numbers(which, [*by_number])
+            numbers = item_lists.read_numbers(raw_numbers, [*by_number])
         except item_lists.UnknownPart as unknown:
             raise invalid_argument(
                 "designation", Text("Part {part} waits for no outcome.", part=unknown.args[0])
             ) from None
-        if twice := [number for number in numbers if number in chosen]:
-            raise invalid_argument("designation", Text("You name part {part} twice.", part=twice[0]))
+        if duplicates := [number for number in numbers if number in chosen]:
+            raise invalid_argument("designation", Text("You name part {part} twice.", part=duplicates[0]))
         chosen |= dict.fromkeys(numbers, outcome)
-    if left := [number for number in by_number if number not in chosen and not rest]:
-        parts = join_and(*item_lists.write_numbers(left, [*by_number]))
-        raise invalid_argument("designation", Text("These have no outcome yet: {parts}.", parts=parts))
-    found: dict[Declared, list[Poll]] = {}
-    for number, part in by_number.items():
-        declared = read_outcome(ctx, part, chosen.get(number, rest), means)
-        found.setdefault(declared, []).append(part)
-    ordered = sorted(found.items(), key=lambda each: known.index(each[0].outcome))
-    return [Named(declared, tuple(parts)) for declared, parts in ordered]
+    if missing := [number for number in by_number if number not in chosen and not default]:
+        items = join_and(*item_lists.write_numbers(missing, [*by_number]))
+        raise invalid_argument("designation", Text("These have no outcome yet: {parts}.", parts=items))
+    by_outcome: dict[Declared, list[Poll]] = {}
+    for number, item in by_number.items():
+        declared = read_outcome(ctx, item, chosen.get(number, default), means)
+        by_outcome.setdefault(declared, []).append(item)
+    ordered = sorted(by_outcome.items(), key=lambda pair: designations.index(pair[0].outcome))
+    return [Named(declared, tuple(items)) for declared, items in ordered]
 
 
-# The window
+# Form
 
 
 def window(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
-    """A field for each outcome. A chat has room for four, and the page for all."""
-    known, waiting = known_outcomes(ctx.tx, whole), _waiting(ctx.tx, whole)
+    """Give the determination form a field per designation: up to four in a chat, and all on the web."""
+    designations, pending = known_outcomes(ctx.tx, whole), _waiting(ctx.tx, whole)
     on_page = ctx.tx.capabilities.get(ctx.account).has_pages
-    typed = _typed(next((field.value for field in form.fields if field.name == "designation"), ""), known)
-    fault = next((field.fault for field in form.fields if field.name == "designation"), None)
-    against = objections.summarize_objections(ctx.tx, whole.id).parts
-    numbers = [part.part for part in waiting]
-    named = item_lists.write_numbers([number for number in numbers if number in against], numbers)
+    entered = _typed(
+        next((field.value for field in form.fields if field.name == "designation"), ""), designations
+    )
+    error = next((field.fault for field in form.fields if field.name == "designation"), None)
+    blocked = objections.summarize_objections(ctx.tx, whole.id).parts
+    numbers = [item.part for item in pending]
+    named = item_lists.write_numbers([number for number in numbers if number in blocked], numbers)
     hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
     if named:
         hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MOST_NAMED)))
-    hints += [None] * len(known)
-    asked = [
+    hints += [None] * len(designations)
+    fields = [
         FormField(
             f"designation {outcome}=",
             results.outcome_name(outcome),
             FieldType.TEXT,
-            value=typed.get(outcome, "" if typed or place else translate(OTHERS.source, ctx.locale.language)),
-            hint=hints[place],
-            fault=fault if not place else None,
+            value=entered.get(
+                outcome, "" if entered or index else translate(OTHERS.source, ctx.locale.language)
+            ),
+            hint=hints[index],
+            fault=error if not index else None,
             most=500,
         )
-        for place, outcome in enumerate(known if on_page else known[: MAX_FIELDS - 1])
+        for index, outcome in enumerate(designations if on_page else designations[: MAX_FIELDS - 1])
     ]
-    others = tuple(field for field in form.fields if field.name == "rationale")
-    title = Text("Declare {n} outcomes", n=len(waiting))
-    return replace(form, title=title, fields=(*asked, *others), submit=Text("Declare outcomes"), faults=())
+    rationale_fields = tuple(field for field in form.fields if field.name == "rationale")
+    title = Text("Declare {n} outcomes", n=len(pending))
+    return replace(
+        form, title=title, fields=(*fields, *rationale_fields), submit=Text("Declare outcomes"), faults=()
+    )
 
 
 def _typed(typed: str, known: Sequence[str]) -> Mapping[str, str]:
-    parts = (item.partition("=") for item in typed.split("|") if "=" in item)
-    return {outcome: which.strip() for name, _, which in parts if (outcome := find_outcome(name, known))}
+    clauses = (clause.partition("=") for clause in typed.split("|") if "=" in clause)
+    return {
+        outcome: numbers.strip() for name, _, numbers in clauses if (outcome := find_outcome(name, known))
+    }

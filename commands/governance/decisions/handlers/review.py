@@ -1,4 +1,4 @@
-"""What comes after a decision: minority views, a review, and a later decision in its place."""
+"""Handlers for minority views, review dates and superseding decisions."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ from storage.session import UnitOfWork
 
 
 def minority(ctx: CommandContext[UnitOfWork], command: Minority) -> Reply:
-    """What somebody holds instead. A new one takes the place of their last."""
+    """Record the caller's minority view on a decision, replacing their previous one."""
     decision = command.decision
     require_in_force(ctx, decision)
-    views = {each.participant: each.text for each in appeals.minority(ctx.tx, decision.id)}
+    views = {view.participant: view.text for view in appeals.minority(ctx.tx, decision.id)}
     require_change(views.get(ctx.membership.number), command.text)
     seq = audit.log_event(ctx, "decision.dissented", decision, text=command.text)
     appeals.add_minority(ctx.tx, decision.id, decision.group_id, ctx.membership.number, seq)
@@ -34,7 +34,7 @@ def minority(ctx: CommandContext[UnitOfWork], command: Minority) -> Reply:
 
 
 def review(ctx: CommandContext[UnitOfWork], command: Review) -> Reply:
-    """Facilitators are asked on that day."""
+    """Set a decision's review date, on which the facilitators are notified."""
     decision, when = command.decision, command.when
     require_in_force(ctx, decision)
     if when <= ctx.now:
@@ -42,12 +42,13 @@ def review(ctx: CommandContext[UnitOfWork], command: Review) -> Reply:
     require_change(decision.review_at, when)
     seq = audit.log_event(ctx, "decision.scheduled", decision, {"review": audit_chain.format_timestamp(when)})
     decisions.to_change(ctx.tx, decision, seq, ctx.now).review_at = when
-    for seat in memberships.list_facilitators(ctx.tx, decision.group_id):
-        delivery_log.wake(ctx.tx, seat.person_id, when)
+    for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
+        delivery_log.wake(ctx.tx, membership.person_id, when)
     return Reply.of(Text("Saved: review on {day}.", day=ShortDay(when)))
 
 
 def supersede(ctx: CommandContext[UnitOfWork], command: Supersede) -> Reply:
+    """Mark a decision as superseded by a later, adopted one, and suspend its open action items."""
     decision, later = command.decision, command.by
     require_can_supersede(ctx, decision)
     may_be_replaced(ctx, later)
@@ -58,10 +59,12 @@ def supersede(ctx: CommandContext[UnitOfWork], command: Supersede) -> Reply:
             "by", Text("{decision} was not adopted, so it replaces nothing.", decision=later.short)
         )
     seq = audit.log_event(ctx, "decision.superseded", decision, {"by": later.short})
-    parts = [each for each in decisions.of_parts(ctx.tx, decision.poll_id) if each.is_in_force]
-    suspend_actions(ctx, decision, parts)
-    for each in (decision, *parts):  # Parts go with their whole.
-        row = decisions.to_change(ctx.tx, each, seq, ctx.now)
+    item_decisions = [
+        affected for affected in decisions.of_parts(ctx.tx, decision.poll_id) if affected.is_in_force
+    ]
+    suspend_actions(ctx, decision, item_decisions)
+    for affected in (decision, *item_decisions):  # Items are superseded together with their parent.
+        row = decisions.to_change(ctx.tx, affected, seq, ctx.now)
         row.state, row.replaced_by_id = DecisionStatus.SUPERSEDED, later.id
     implementation.ask(ctx.tx, decision.id, None)
     results.announce_again(ctx, get_poll(ctx.tx, decision))

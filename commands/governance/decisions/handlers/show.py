@@ -1,4 +1,4 @@
-"""What is shown of decisions: in the details of their poll, alone and in a list."""
+"""Handlers that show and list decisions."""
 
 from __future__ import annotations
 
@@ -26,39 +26,41 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 LISTED, ON_PAGE = 10, 50
-"""Decisions in one answer, and on a page of the web."""
+"""Decisions per page in a chat and on the web."""
 
 
-# In the details of the poll
+# Poll details
 
 
 def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """What came after the decision, and what this reader can do."""
+    """Return a decision's contribution to its poll's details: progress, disputes and the caller's buttons."""
     decision = decisions.of_poll(ctx.tx, poll.id)
-    can_declare = (
+    can_determine = (
         poll.state == "closed"
         and _acts_as(ctx, Role.FACILITATOR)
         and passes_guard(require_can_determine, ctx, poll)
     )
-    declare = (
-        (voting.poll_button(poll, Text("Declare outcome"), "decision determine"),) if can_declare else ()
+    determine = (
+        (voting.poll_button(poll, Text("Declare outcome"), "decision determine"),) if can_determine else ()
     )
     if decision is None:
-        return RelatedDetails(buttons=declare)
-    # In a chat the details of a poll have **Add action** already.
+        return RelatedDetails(buttons=determine)
+    # In a chat, the poll's details already have an "Add action" button.
     follow_up = (
-        each for each in implementation.buttons(ctx, decision) if ctx.is_page or each.path == Status.path
+        button
+        for button in implementation.buttons(ctx, decision)
+        if ctx.is_page or button.path == Status.path
     )
-    buttons = *declare, *follow_up, *_buttons(ctx, decision)
-    manage, follows = tuple(_manage(ctx, decision)), implementation.shown(ctx, decision)
+    buttons = *determine, *follow_up, *_buttons(ctx, decision)
+    manage, progress = tuple(_manage(ctx, decision)), implementation.shown(ctx, decision)
     if ctx.is_page and not decision.part:
-        return RelatedDetails(_after(ctx, decision), buttons, manage, first=follows)
-    return RelatedDetails((*follows, *_after(ctx, decision)), buttons, manage)
+        return RelatedDetails(_after(ctx, decision), buttons, manage, first=progress)
+    return RelatedDetails((*progress, *_after(ctx, decision)), buttons, manage)
 
 
 def _after(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
-    rows, minority = appeals.list_for_decision(ctx.tx, decision.id), appeals.minority(ctx.tx, decision.id)
-    return cards.on_page(rows, minority) if ctx.is_page else cards.details(decision, rows, minority)
+    cases, minority = appeals.list_for_decision(ctx.tx, decision.id), appeals.minority(ctx.tx, decision.id)
+    return cards.on_page(cases, minority) if ctx.is_page else cards.details(decision, cases, minority)
 
 
 def _acts_as(ctx: CommandContext[UnitOfWork], role: Role) -> bool:
@@ -90,56 +92,59 @@ def _manage(ctx: CommandContext[UnitOfWork], decision: Decision) -> Iterable[But
         yield cards.button(decision, Text("Replace"), "decision supersede")
 
 
-# Alone, and in a list
+# Commands
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    """Show a decision with its outcome, progress, disputes and the caller's buttons."""
     decision = command.decision
     if ctx.is_page:
         return web_pages.shown(ctx, decision)
     outcome = results.get_outcome(ctx.tx, get_poll(ctx.tx, decision), public=ctx.is_outside)
     buttons = *implementation.buttons(ctx, decision), *_buttons(ctx, decision)
-    after = *implementation.shown(ctx, decision), *_after(ctx, decision)
-    return Reply(cards.shown(decision, outcome, after, buttons))
+    details = *implementation.shown(ctx, decision), *_after(ctx, decision)
+    return Reply(cards.shown(decision, outcome, details, buttons))
 
 
 def list_decisions(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    """On a page of the web, what ended without a decision stands beside them."""
-    most, state, wanted = (
+    """List the group's decisions, optionally filtered by status or search words.
+
+    Without a status filter, the web page also lists polls that ended without a decision.
+    """
+    limit, status, query = (
         ON_PAGE if ctx.is_page else LISTED,
         command.state or "",
         normalize_name(command.search),
     )
-    skip = (command.page - 1) * most
-    end = skip + most + 1
-    found = closed.decided(
-        ctx.tx, ctx.group.id, state, web_pages.SEARCHED if wanted else end, since=ctx.begins
+    offset = (command.page - 1) * limit
+    end = offset + limit + 1
+    candidates = closed.decided(
+        ctx.tx, ctx.group.id, status, web_pages.SEARCHED if query else end, since=ctx.begins
     )
-    matches = [each for each in found if each.decision and has_words(_searched(each.decision), wanted)]
-    following = make_next_page_button(
-        Text("Older"), List.path, ctx.group.id, command.page, state=state, search=command.search
+    matches = [row for row in candidates if row.decision and has_words(_searched(row.decision), query)]
+    next_page = make_next_page_button(
+        Text("Older"), List.path, ctx.group.id, command.page, state=status, search=command.search
     )
     if not ctx.is_page:
-        here = matches[skip:end]
-        told = [
+        page_rows = matches[offset:end]
+        lines = [
             (
-                each.decision,
-                results.get_outcome(ctx.tx, each, public=ctx.is_outside),
-                implementation.brief(ctx.tx, each.decision, ctx.now),
+                row.decision,
+                results.get_outcome(ctx.tx, row, public=ctx.is_outside),
+                implementation.brief(ctx.tx, row.decision, ctx.now),
             )
-            for each in here[:most]
-            if each.decision
+            for row in page_rows[:limit]
+            if row.decision
         ]
-        return Reply(cards.listed(told, ctx.group.name, following if len(here) > most else None))
-    rows = (matches if state else web_pages.latest(ctx, matches[:end], end, wanted))[skip:end]
+        return Reply(cards.listed(lines, ctx.group.name, next_page if len(page_rows) > limit else None))
+    rows = (matches if status else web_pages.latest(ctx, matches[:end], end, query))[offset:end]
     entries = [*web_pages.entries(ctx, rows)]
     title, more = (
         Text("Decisions of {group}", group=ctx.group.name),
-        following if len(entries) > most else None,
+        next_page if len(entries) > limit else None,
     )
-    return Reply(search_page(title, List.path, command.search, tuple(entries[:most]), more))
+    return Reply(search_page(title, List.path, command.search, tuple(entries[:limit]), more))
 
 
 def _searched(decision: Decision) -> str:
-    """All that somebody may remember of it."""
     return f"{decision.short} {decision.poll} {decision.question} {decision.text} {decision.rationale}"

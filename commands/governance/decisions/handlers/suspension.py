@@ -1,4 +1,7 @@
-"""Action items of a decision that was superseded or set aside. They rest until a facilitator keeps or cancels them."""
+"""Suspension of the action items of a decision that was superseded or set aside.
+
+They stay suspended until a facilitator keeps or cancels them.
+"""
 
 from __future__ import annotations
 
@@ -21,27 +24,29 @@ from storage.session import UnitOfWork
 def suspend_actions(
     ctx: CommandContext[UnitOfWork], decision: Decision, parts: Iterable[Decision] = ()
 ) -> None:
-    """Suspend the open action items of a decision and of these parts of it, and ask the facilitators about them."""
+    """Suspend the open action items of a decision and the given items, and notify the facilitators."""
     tx, group_id = ctx.tx, decision.group_id
-    if sum(action_items.suspend(tx, group_id, each.poll, decision.key) for each in (decision, *parts)):
+    if sum(
+        action_items.suspend(tx, group_id, affected.poll, decision.key) for affected in (decision, *parts)
+    ):
         pinned_card.refresh(tx, group_id)
-        for seat in memberships.list_facilitators(tx, group_id):
-            delivery_log.wake(tx, seat.person_id, ctx.now)
+        for membership in memberships.list_facilitators(tx, group_id):
+            delivery_log.wake(tx, membership.person_id, ctx.now)
 
 
 def review_actions(ctx: CommandContext[UnitOfWork], command: ReviewActions) -> Reply:
-    """Cancel all suspended action items of a decision, or keep them as ordinary tasks."""
+    """Cancel all suspended action items of a decision, or keep them as ordinary action items."""
     decision, cancel = command.decision, command.choice is ActionChoice.CANCEL
     require_suspended(ctx, decision)
-    n = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))
+    count = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))
     ctx.emit(SuspensionEnded(decision.key, cancel))
     if cancel:
-        return Reply.of(Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=n))
+        return Reply.of(Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=count))
     audit.log_event(ctx, "decision.actions-kept", decision)
     return Reply.of(
         Plural(
             "{n} action item is kept, with its reminders.",
             "{n} action items are kept, with their reminders.",
-            n=n,
+            n=count,
         )
     )

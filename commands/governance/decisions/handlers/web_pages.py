@@ -1,4 +1,4 @@
-"""Decisions on the web: the page of one, their list, and the newest on the page of the group."""
+"""Decisions on the web: a decision's page, list entries, and the section on the group's page."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ from storage.polls.closed import Over
 from storage.session import UnitOfWork
 
 NEWEST = 5
-"""Decisions on the page of the group."""
+"""Number of decisions on the group's page."""
 SEARCHED = 1000
-"""Decisions among which a search looks, and as many other questions."""
+"""Maximum number of decisions that a search covers, and likewise of polls without a decision."""
 
 
 def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> Reply:
-    """The page of its poll, which tells of the decision first."""
+    """Show the page of a decision's poll, headed by the facts of the decision."""
     poll = get_poll(ctx.tx, decision)
-    (listed,) = entries(ctx, [closed.of(ctx.tx, poll.id)])
-    return results.page_of(ctx, poll, tuple(_facts(decision)), replace(listed, kind=Text("Decision")))
+    (list_item,) = entries(ctx, [closed.of(ctx.tx, poll.id)])
+    return results.page_of(ctx, poll, tuple(_facts(decision)), replace(list_item, kind=Text("Decision")))
 
 
 def _facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
@@ -42,27 +42,31 @@ def _facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
 
 
 def entry(ctx: CommandContext[UnitOfWork], row: Over, outcome: PollOutcome) -> ListItem:
-    """What the group has answered, in the list of its decisions."""
+    """Return the list entry for an ended poll, with its outcome and implementation status."""
     poll = row.poll
-    at = _ended(row)
-    how_far = implementation.brief(ctx.tx, row.decision, ctx.now) if row.decision else None
-    text = Text("{word} {text}", word=outcome.line.line, text=how_far) if how_far else outcome.line.line
-    return ListItem(outcome.decision or poll.short, verbatim(poll.question), text, at)
+    ended_at = _ended(row)
+    status = implementation.brief(ctx.tx, row.decision, ctx.now) if row.decision else None
+    text = Text("{word} {text}", word=outcome.line.line, text=status) if status else outcome.line.line
+    return ListItem(outcome.decision or poll.short, verbatim(poll.question), text, ended_at)
 
 
 def entries(ctx: CommandContext[UnitOfWork], rows: Iterable[Over]) -> Iterator[ListItem]:
+    """Yield a list entry for each ended poll, with the outcome that the caller may see."""
     return (entry(ctx, row, results.get_outcome(ctx.tx, row, public=ctx.is_outside)) for row in rows)
 
 
 def latest(
     ctx: CommandContext[UnitOfWork], decided: Sequence[Over], most: int, search: str = ""
 ) -> list[Over]:
-    """The newest of these decisions, and of what ended without one: nothing vanishes that was open once. `search`:
-    folded words of the question."""
+    """Merge polls that ended without a decision into `decided`, and return the newest `limit` of them.
+
+    This keeps every poll that was once open discoverable. `search` holds normalised words that an undecided
+    poll's id or question must contain.
+    """
     after = ctx.begins if len(decided) < most else max(ctx.begins, min(map(_ended, decided)))
-    found = closed.undecided(ctx.tx, ctx.group.id, ctx.begins, after, SEARCHED if search else most)
-    named = (row for row in found if has_words(f"{row.poll.short} {row.poll.question}", search))
-    return sorted((*decided, *named), key=_ended, reverse=True)[:most]
+    undecided = closed.undecided(ctx.tx, ctx.group.id, ctx.begins, after, SEARCHED if search else most)
+    matches = (row for row in undecided if has_words(f"{row.poll.short} {row.poll.question}", search))
+    return sorted((*decided, *matches), key=_ended, reverse=True)[:most]
 
 
 def _ended(row: Over) -> datetime:
@@ -70,12 +74,13 @@ def _ended(row: Over) -> datetime:
 
 
 def newest(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    """Yield the section of the group's page that lists its most recent decisions and results."""
     rows = latest(ctx, closed.decided(ctx.tx, ctx.group.id, "", NEWEST + 1, since=ctx.begins), NEWEST + 1)
     yield Heading(Text("Decisions") if ctx.is_public else Text("New results"))
     if not rows:
-        began = groups.get_row(ctx.tx, ctx.group.id).created_at
+        created_at = groups.get_row(ctx.tx, ctx.group.id).created_at
         yield Paragraph(
-            Text("This group has not decided anything yet. It began on {day}.", day=ShortDay(began))
+            Text("This group has not decided anything yet. It began on {day}.", day=ShortDay(created_at))
         )
         return
     if ctx.is_public:

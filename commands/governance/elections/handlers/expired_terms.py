@@ -1,4 +1,8 @@
-"""Terms that are over. A date alone ends nothing: the group reads it, until somebody follows or they are let go."""
+"""Ending the terms of office that have expired.
+
+The end date alone removes nobody. The group sees that the term has expired until a successor is elected or
+a coordinator ends it.
+"""
 
 from __future__ import annotations
 
@@ -26,48 +30,60 @@ from storage.session import UnitOfWork
 
 
 def release(ctx: CommandContext[UnitOfWork], command: Release) -> Reply:
-    """Facilitators are members afterwards, and members are observers. Coordinators stay until members have voted."""
+    """End all expired terms: facilitators become members, and members become observers.
+
+    Coordinators remain in office until members have voted.
+    """
     tx, group = ctx.tx, ctx.group
-    going = terms_of_office.to_release(tx, group.id, ctx.now)
-    staying = [seat.name for seat in terms_of_office.over(tx, group.id, ctx.now) if seat not in going]
-    if not going and staying:
-        raise CommandError(views.stay(staying), buttons=(views.elect_button(group.id),))
-    if not going:
+    outgoing = terms_of_office.to_release(tx, group.id, ctx.now)
+    coordinators = [
+        member.name for member in terms_of_office.over(tx, group.id, ctx.now) if member not in outgoing
+    ]
+    if not outgoing and coordinators:
+        raise CommandError(views.stay(coordinators), buttons=(views.elect_button(group.id),))
+    if not outgoing:
         raise CommandError(Text("No term is over."))
-    # Terms that are at stake end with the election. If there are no others, the first one explains that.
-    going = [seat for seat in going if passes_guard(offices.require_not_party, ctx, seat)] or going
+    # Terms that are up for election end with its result. If there are no others, changing the first one
+    # raises the error that explains this.
+    outgoing = [
+        member for member in outgoing if passes_guard(offices.require_not_party, ctx, member)
+    ] or outgoing
     before = []
-    for seat in going:
-        after = Office.after_term(seat)
-        offices.change_office(ctx, seat, after, Authority.TERM_END)
-        seq = _add_entry(ctx, "member.released", seat.number, after)
-        change_notices.add_change_notice(ctx, seq, seat.name, [seat.person_id])
-        was = {"role": seat.role, "votes": seat.votes, "terms": seat.terms}
-        before.append({"seat": seat.id, "seq": seq, "now": after.role, "until": seat.term_until, "was": was})
-    ctx.emit(MembersChanged(tuple(seat.number for seat in going)))
-    return views.released(going, staying, group.id, make_undo_buttons(ctx, Release, seats=before))
+    for member in outgoing:
+        after = Office.after_term(member)
+        offices.change_office(ctx, member, after, Authority.TERM_END)
+        seq = _add_entry(ctx, "member.released", member.number, after)
+        change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
+        previous = {"role": member.role, "votes": member.votes, "terms": member.terms}
+        before.append(
+            {"seat": member.id, "seq": seq, "now": after.role, "until": member.term_until, "was": previous}
+        )
+    ctx.emit(MembersChanged(tuple(member.number for member in outgoing)))
+    return views.released(outgoing, coordinators, group.id, make_undo_buttons(ctx, Release, seats=before))
 
 
 def take_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    """**Undo**, unless one of them has another role or term by now."""
-    tx, found = ctx.tx, []
-    for each in before["seats"]:
-        seat = memberships.find_member(tx, each["seat"])
-        if seat is None or seat.until or seat.term_until or seat.role != each["now"]:
+    """Restore the ended terms, unless one of the members has since left or got another role or term."""
+    tx, restorable = ctx.tx, []
+    for saved in before["seats"]:
+        member = memberships.find_member(tx, saved["seat"])
+        if member is None or member.until or member.term_until or member.role != saved["now"]:
             raise undo_conflict_error()
-        found.append((seat, each))
-    for seat, each in found:
-        was = Office(Role(each["was"]["role"]), datetime.fromisoformat(each["until"]), each["was"]["votes"])
-        offices.restore_term(ctx, seat, was, each["was"]["terms"])
-        _add_entry(ctx, "member.kept", seat.number, was)
-        change_notices.retract_change_notice(tx, seat.group_id, each["seq"], ctx.now)
+        restorable.append((member, saved))
+    for member, saved in restorable:
+        office = Office(
+            Role(saved["was"]["role"]), datetime.fromisoformat(saved["until"]), saved["was"]["votes"]
+        )
+        offices.restore_term(ctx, member, office, saved["was"]["terms"])
+        _add_entry(ctx, "member.kept", member.number, office)
+        change_notices.retract_change_notice(tx, member.group_id, saved["seq"], ctx.now)
     pinned_card.refresh(tx, ctx.group.id)
-    ctx.emit(MembersChanged(tuple(seat.number for seat, _ in found)))
+    ctx.emit(MembersChanged(tuple(member.number for member, _ in restorable)))
     return Reply.of(Text("They have their places again."))
 
 
 def _add_entry(ctx: CommandContext[UnitOfWork], kind: str, number: int, position: Office) -> int:
-    about = audit.NewEntity(ctx.group.id, f"#{number}")
-    entry = audit.log_event(ctx, kind, about, {"participant": number, **position.facts})
+    entity = audit.NewEntity(ctx.group.id, f"#{number}")
+    entry = audit.log_event(ctx, kind, entity, {"participant": number, **position.facts})
     offices.announce(ctx, entry)
     return entry

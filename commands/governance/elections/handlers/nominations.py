@@ -39,7 +39,7 @@ def stand(ctx: CommandContext[UnitOfWork], command: Stand) -> Reply:
 
 
 def fill_nomination_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Name the election."""
+    """Show the election's question on the nomination form."""
     poll: Poll | None = known.get("poll")
     return form if poll is None else replace(form, question=verbatim(poll.question))
 
@@ -55,15 +55,15 @@ def fill_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: F
         return replace(form, title=views.NOMINATE, submit=views.NOMINATE).map_fields(
             lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
         )
-    mine = lookup.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    return form.filled({"statement": mine.statement if mine else ""})
+    candidate = lookup.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    return form.filled({"statement": candidate.statement if candidate else ""})
 
 
 def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef, reason: str) -> Reply:
     tx = ctx.tx
     permissions.may_stand(ctx, poll)
-    seat = memberships.find_member(tx, who.seat_id) if who.seat_id else None
-    if seat is None or not seat.is_present:
+    member = memberships.find_member(tx, who.seat_id) if who.seat_id else None
+    if member is None or not member.is_present:
         text = Text(
             "{name} is not a member of {group}. Only members can be nominated.",
             name=who.name,
@@ -72,37 +72,45 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef,
         raise invalid_argument("who", text)
     election = elections.get_by_key(tx, poll.subject)
     nominee = next(
-        (each for each in elections.list_candidates_for_poll(tx, poll) if each.participant == seat.number),
+        (
+            candidate
+            for candidate in elections.list_candidates_for_poll(tx, poll)
+            if candidate.participant == member.number
+        ),
         None,
     )
     if nominee is not None and nominee.stands:
         raise CommandError(
-            Text("{name} is already a candidate.", name=seat.name), buttons=(views.details_button(poll),)
+            Text("{name} is already a candidate.", name=member.name), buttons=(views.details_button(poll),)
         )
     if nominee is not None and (nominee.nomination_seq or nominee.stage != CandidateStatus.NONE):
-        text = Text("{name} has already been nominated. It is up to them whether they stand.", name=seat.name)
+        text = Text(
+            "{name} has already been nominated. It is up to them whether they stand.", name=member.name
+        )
         raise CommandError(text)
-    permissions.require_eligible(ctx, poll, election, seat)
+    permissions.require_eligible(ctx, poll, election, member)
     permissions.require_nomination_quota(ctx)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
     row = (
         elections.to_change(tx, nominee)
         if nominee
-        else elections.add_candidate(tx, election, seat.number, ctx.now)
+        else elections.add_candidate(tx, election, member.number, ctx.now)
     )
     row.nomination_seq = entry
-    delivery_log.wake(tx, seat.person_id, ctx.now, urgent=True)
-    asked = Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
-    box = notifications.find_settings(tx, seat.person_id)
-    is_away = dict(memberships.absences(tx, seat.person_id, ctx.now)).get(poll.group_id) is not None
-    if box is not None and box.takes(ctx.now) and not is_away:
-        return Reply.of(asked)
-    # A nomination is private, so the channel cannot name the nominee instead.
-    unreached = Text(
-        "{name} gets no private message at present. Tell them to look in their inbox.", name=seat.name
+    delivery_log.wake(tx, member.person_id, ctx.now, urgent=True)
+    confirmation = Text(
+        "{name} has been asked, and is listed as a candidate after accepting.", name=member.name
     )
-    return Reply((Paragraph(asked), Footnote(unreached)))
+    settings = notifications.find_settings(tx, member.person_id)
+    is_away = dict(memberships.absences(tx, member.person_id, ctx.now)).get(poll.group_id) is not None
+    if settings is not None and settings.takes(ctx.now) and not is_away:
+        return Reply.of(confirmation)
+    # A nomination is private, so the channel cannot name the nominee instead.
+    warning = Text(
+        "{name} gets no private message at present. Tell them to look in their inbox.", name=member.name
+    )
+    return Reply((Paragraph(confirmation), Footnote(warning)))
 
 
 def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
@@ -110,9 +118,9 @@ def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     poll = command.poll
     if offer := lookup.find_offer(ctx, poll):
         return vacancies.decline(ctx, poll, offer)
-    mine = permissions.may_withdraw(ctx, poll)
-    if not mine.is_nominated:
-        return candidacy.withdraw(ctx, poll, mine)
-    elections.to_change(ctx.tx, mine).stage = CandidateStatus.DECLINED
+    candidate = permissions.may_withdraw(ctx, poll)
+    if not candidate.is_nominated:
+        return candidacy.withdraw(ctx, poll, candidate)
+    elections.to_change(ctx.tx, candidate).stage = CandidateStatus.DECLINED
     audit.log_event(ctx, "election.nomination-declined", poll)
     return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))

@@ -1,4 +1,4 @@
-"""The second half of an election: the vote opens by itself, and those who are elected have their places."""
+"""Opening an election's vote when nominations close, and seating the winners."""
 
 from __future__ import annotations
 
@@ -31,6 +31,11 @@ from storage.session import UnitOfWork
 
 
 def poll_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+    """Open the vote after a call for nominations has ended, or seat the winners after the vote.
+
+    Raises:
+        CommandError: Nobody stood, the vote could not open, or nobody was elected.
+    """
     poll = event.poll
     if poll.purpose not in (elections.CALL, elections.VOTE) or event.ending is PollEnding.WITHDRAWN:
         return
@@ -49,14 +54,16 @@ def poll_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -
 
 def _disqualify_rejected(ctx: CommandContext[UnitOfWork], election: Election) -> None:
     """Stop an appointment from renewing a term that the members refused to renew."""
-    for each in elections.list_candidates(ctx.tx, election.id) if _is_for_officers(election) else ():
+    for candidate in elections.list_candidates(ctx.tx, election.id) if _is_for_officers(election) else ():
         if (
-            each.at_stake
-            and each.option
-            and (seat := memberships.find_latest_by_number(ctx.tx, election.group_id, each.participant))
+            candidate.at_stake
+            and candidate.option
+            and (
+                member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
+            )
         ):
-            offices.disqualify(ctx, seat, election.gives, election.until)
-            elections.forfeit_vacancies(ctx.tx, election.group_id, each.participant, election.role)
+            offices.disqualify(ctx, member, election.gives, election.until)
+            elections.forfeit_vacancies(ctx.tx, election.group_id, candidate.participant, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
@@ -66,50 +73,50 @@ def _is_for_officers(election: Election) -> bool:
 def _open_vote(ctx: CommandContext[UnitOfWork], asked: PollBase, election: Election) -> None:
     """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
     tx = ctx.tx
-    standing = [each for each in elections.list_candidates(tx, election.id) if each.stands]
+    standing = [candidate for candidate in elections.list_candidates(tx, election.id) if candidate.stands]
     if not standing:
-        more = views.again_button(asked, Text("More time"))
-        raise CommandError(Text("Nobody stood. Give people more time."), buttons=(more,))
-    people = [
-        seat
-        for each in standing
-        if (seat := memberships.find_by_number(tx, election.group_id, each.participant))
+        retry_button = views.again_button(asked, Text("More time"))
+        raise CommandError(Text("Nobody stood. Give people more time."), buttons=(retry_button,))
+    members = [
+        member
+        for candidate in standing
+        if (member := memberships.find_by_number(tx, election.group_id, candidate.participant))
     ]
     shortest = opening.shortest(tx, election.group_id, asked)
-    closes = rules.vote_closes(ctx.group, asked.opens_at, asked.closes_at, shortest, ctx.now)
-    staying = lookup.holders(tx, election, but=lookup.list_at_stake(tx, election))
-    by_affiliation = [*_crowded(election, people, staying)]
-    to_fill = _count_fillable(election.places, people, by_affiliation)
-    by_stakeholder = _list_stakeholder_limits(ctx, election, people, closes, to_fill)
-    if not (to_fill := _count_fillable(to_fill, people, by_stakeholder)):
+    closes_at = rules.vote_closes(ctx.group, asked.opens_at, asked.closes_at, shortest, ctx.now)
+    continuing = lookup.holders(tx, election, but=lookup.list_at_stake(tx, election))
+    by_affiliation = [*_crowded(election, members, continuing)]
+    to_fill = _count_fillable(election.places, members, by_affiliation)
+    by_stakeholder = _list_stakeholder_limits(ctx, election, members, closes_at, to_fill)
+    if not (to_fill := _count_fillable(to_fill, members, by_stakeholder)):
         text = Text("No candidate fits the seat limits. You can ask again.")
         raise CommandError(text, buttons=(views.again_button(asked),))
-    is_single = len(people) == 1
-    question = views.question([personnel.numbered(people[0].number)], election)
+    is_single = len(members) == 1
+    question = views.question([personnel.numbered(members[0].number)], election)
     try:
         opening.open_office_vote(
             ctx,
             format_text(question, ctx.group.reader, PlainMarkup()) if is_single else asked.question,
             purpose=elections.VOTE,
             subject=election.key,
-            people=[seat.number for seat in people],
-            names=() if is_single else [seat.name for seat in people],
+            people=[member.number for member in members],
+            names=() if is_single else [member.name for member in members],
             seats=to_fill,
             limits=(*by_affiliation, *by_stakeholder),
             nominations=asked,
-            lasts=closes - ctx.now,
+            lasts=closes_at - ctx.now,
         )
-    except CommandError as refusal:
-        text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
-        raise CommandError(text, buttons=(views.again_button(asked),)) from refusal
-    for option, (candidate, seat) in enumerate(zip(standing, people, strict=True), 1):
+    except CommandError as error:
+        text = Text("The vote could not open. {why} Then ask again.", why=error.text)
+        raise CommandError(text, buttons=(views.again_button(asked),)) from error
+    for option, (candidate, member) in enumerate(zip(standing, members, strict=True), 1):
         row = elections.to_change(tx, candidate)
         row.option = option
-        row.organisation, row.term = candidacy.description(seat, election)
+        row.organisation, row.term = candidacy.description(member, election)
 
 
 def _count_fillable(wanted: int, people: Sequence[Member], limits: Iterable[tuple[list[int], int]]) -> int:
-    return min(wanted, len(people) - sum(len(theirs) - room for theirs, room in limits))
+    return min(wanted, len(people) - sum(len(indexes) - available for indexes, available in limits))
 
 
 def _list_stakeholder_limits(
@@ -134,35 +141,46 @@ def _list_stakeholder_limits(
         return limits
     roll = office_votes.make_roll(ctx.tx, election.group_id, ctx.now, closes)
     return list_limits(
-        [replace(seat, stakeholder_id=None) if roll.includes(seat.number) else seat for seat in people]
+        [
+            replace(member, stakeholder_id=None) if roll.includes(member.number) else member
+            for member in people
+        ]
     )
 
 
 def _crowded(
     election: Election, people: Sequence[Member], staying: Sequence[Member]
 ) -> Iterator[tuple[list[int], int]]:
-    """For each organisation without room for all its candidates: these, by index, and how many have room. Who is
-    `staying` has a place with or without this election."""
-    room_of, by_name = lookup.room_of_organisations(election, staying), defaultdict[str, list[int]](list)
-    for index, seat in enumerate(people):
-        if seat not in staying:
-            by_name[confusable_skeleton(seat.affiliation)].append(index)
-    for name, theirs in by_name.items():
-        if (room := room_of(name)) < len(theirs):
-            yield theirs, room
+    """Yield the candidate indexes and available seats of each organisation that has too many candidates.
+
+    The `continuing` members hold a seat whatever the result.
+    """
+    count_available, by_name = (
+        lookup.room_of_organisations(election, staying),
+        defaultdict[str, list[int]](list),
+    )
+    for index, member in enumerate(people):
+        if member not in staying:
+            by_name[confusable_skeleton(member.affiliation)].append(index)
+    for name, indexes in by_name.items():
+        if (available := count_available(name)) < len(indexes):
+            yield indexes, available
 
 
 def _give_places(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue, election: Election) -> None:
-    """Who was elected and has left before a draw leaves a free place, like anybody who leaves early."""
+    """Seat the winners, rank the runners-up and end the outgoing holders' terms.
+
+    A winner who left before a tiebreak leaves a vacancy, like anyone who leaves early.
+    """
     tx, poll = ctx.tx, event.poll
-    everybody = elections.list_candidates(tx, election.id)
-    by_option = {each.option - 1: each for each in everybody}
-    standing = [each for each in everybody if each.option and each.stands]
-    won = [by_option[index] for index in event.winners] if poll.options else standing
-    if standing and not won:
+    candidates = elections.list_candidates(tx, election.id)
+    by_option = {candidate.option - 1: candidate for candidate in candidates}
+    standing = [candidate for candidate in candidates if candidate.option and candidate.stands]
+    winners = [by_option[index] for index in event.winners] if poll.options else standing
+    if standing and not winners:
         text = Text("No place is left for those who still stand. You can ask again.")
         raise CommandError(text, buttons=(views.again_button(poll),))
-    if not any(each.stands for each in won):
+    if not any(candidate.stands for candidate in winners):
         text = Text("All who stood have withdrawn or left. You can ask again.")
         raise CommandError(text, buttons=(views.again_button(poll),))
     if election.until <= ctx.now:
@@ -170,23 +188,23 @@ def _give_places(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue,
             Text("The term is over already. Begin a new election."),
             buttons=(views.elect_button(poll.group_id),),
         )
-    going = [each for each in everybody if each.at_stake and each not in won]
-    for each in going:  # Before this election has runners-up, so that only earlier ones are affected.
-        elections.forfeit_vacancies(tx, election.group_id, each.participant, election.role)
-    for rank, equals in enumerate(event.behind, len(won) + 1):
-        for index in equals:
+    outgoing = [candidate for candidate in candidates if candidate.at_stake and candidate not in winners]
+    for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
+        elections.forfeit_vacancies(tx, election.group_id, candidate.participant, election.role)
+    for rank, tied in enumerate(event.behind, len(winners) + 1):
+        for index in tied:
             elections.to_change(tx, by_option[index]).rank = rank
-    for rank, each in enumerate(won, 1):
-        give_place(ctx, poll, election, each, "election.won")
-        row = elections.to_change(tx, each)
+    for rank, candidate in enumerate(winners, 1):
+        give_place(ctx, poll, election, candidate, "election.won")
+        row = elections.to_change(tx, candidate)
         row.stage, row.rank, row.has_place = CandidateStatus.ELECTED, rank, True
-    for each in going:
-        _end_term(ctx, poll, election, each)
-    room_of = lookup.room_of_organisations(election, lookup.holders(tx, election))
-    for each in (by_option[index] for index in event.passed_over):
-        limit = Limit.STAKEHOLDER_GROUP if room_of(each.organisation) else Limit.AFFILIATION
-        elections.to_change(tx, each).passed_over = limit.value
-    ctx.emit(MembersChanged(tuple(each.participant for each in (*won, *going))))
+    for candidate in outgoing:
+        _end_term(ctx, poll, election, candidate)
+    count_available = lookup.room_of_organisations(election, lookup.holders(tx, election))
+    for candidate in (by_option[index] for index in event.passed_over):
+        limit = Limit.STAKEHOLDER_GROUP if count_available(candidate.organisation) else Limit.AFFILIATION
+        elections.to_change(tx, candidate).passed_over = limit.value
+    ctx.emit(MembersChanged(tuple(candidate.participant for candidate in (*winners, *outgoing))))
 
 
 def give_place(
@@ -197,33 +215,33 @@ def give_place(
     Returns:
         The number of the audit entry, which is of this `kind`, or None if the candidate has left.
     """
-    tx, seat = ctx.tx, memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
-    if seat is None:
+    tx, member = ctx.tx, memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
+    if member is None:
         return None
     votes = (
-        seat.votes
+        member.votes
         or election.gives is Role.MEMBER
-        or voter_rolls.by_number(tx, poll.id, seat.number) is not None
+        or voter_rolls.by_number(tx, poll.id, member.number) is not None
     )
-    new = Office(election.gives, election.until, votes)
-    entry = audit.log_event(ctx, kind, poll, {"participant": seat.number, **new.facts}, by=None)
-    if seat.role.rank <= election.gives.rank:
-        offices.change_office(ctx, seat, new, poll)
-        memberships.get_row(tx, seat.id).answered_at = ctx.now  # Their inbox tells of the role.
-        delivery_log.wake(tx, seat.person_id, ctx.now)
+    office = Office(election.gives, election.until, votes)
+    entry = audit.log_event(ctx, kind, poll, {"participant": member.number, **office.facts}, by=None)
+    if member.role.rank <= election.gives.rank:
+        offices.change_office(ctx, member, office, poll)
+        memberships.get_row(tx, member.id).answered_at = ctx.now  # This makes their inbox announce the role.
+        delivery_log.wake(tx, member.person_id, ctx.now)
     return entry
 
 
 def _end_term(
     ctx: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate
 ) -> None:
-    tx, seat = ctx.tx, memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
-    assert seat is not None, "a membership is never deleted"
+    tx, member = ctx.tx, memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
+    assert member is not None, "a membership is never deleted"
     if _is_for_officers(election):
-        offices.disqualify(ctx, seat, election.gives, election.until)
-    if offices.end_term(ctx, seat, election.gives):
+        offices.disqualify(ctx, member, election.gives, election.until)
+    if offices.end_term(ctx, member, election.gives):
         elections.to_change(tx, candidate).term_ended = True
-        facts = {"participant": seat.number, **Office.after_term(seat).facts}
+        facts = {"participant": member.number, **Office.after_term(member).facts}
         seq = audit.log_event(ctx, "election.term-ended", poll, facts, by=None)
-        change_notices.add_change_notice(ctx, seq, seat.name, [seat.person_id])
-    elections.settle_place(tx, seat.group_id, seat.number)
+        change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
+    elections.settle_place(tx, member.group_id, member.number)

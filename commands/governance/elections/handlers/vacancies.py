@@ -33,18 +33,18 @@ def _list_successors(
     ctx: CommandContext[UnitOfWork], election: Election, everybody: Iterable[Candidate], limit: int
 ) -> list[Candidate]:
     """List the first runners-up who fit the seat limits now. Offers stand, and ties go to the earlier candidate."""
-    waiting = (
-        each
-        for each in everybody
-        if each.rank and each.stage in (CandidateStatus.STANDS, CandidateStatus.ASKED)
+    runners_up = (
+        entry
+        for entry in everybody
+        if entry.rank and entry.stage in (CandidateStatus.STANDS, CandidateStatus.ASKED)
     )
     chosen: list[tuple[Candidate, Member]] = []
-    for candidate in sorted(waiting, key=lambda each: (each.stage != CandidateStatus.ASKED, each.rank)):
+    for candidate in sorted(runners_up, key=lambda entry: (entry.stage != CandidateStatus.ASKED, entry.rank)):
         if len(chosen) == limit:
             break
-        seat = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
-        if seat is not None and _is_eligible(ctx, election, seat, [other for _, other in chosen]):
-            chosen.append((candidate, seat))
+        member = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
+        if member is not None and _is_eligible(ctx, election, member, [other for _, other in chosen]):
+            chosen.append((candidate, member))
     return [candidate for candidate, _ in chosen]
 
 
@@ -58,7 +58,7 @@ def _is_eligible(
     holders = (*lookup.holders(ctx.tx, election, but=(seat, *others)), *others)
     if not lookup.room_of_organisations(election, holders)(seat.affiliation):
         return False
-    voting = [(each, each.stakeholder_id) for each in (*others, seat) if each.votes]
+    voting = [(voter, voter.stakeholder_id) for voter in (*others, seat) if voter.votes]
     try:
         seat_limits.must_have_room(ctx.tx, election.group_id, rules.counted_at(election, ctx.now), voting)
     except CommandError:
@@ -68,19 +68,19 @@ def _is_eligible(
 
 def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
     """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply."""
-    tx, everybody = ctx.tx, elections.list_candidates(ctx.tx, election.id)
-    successors = _list_successors(ctx, election, everybody, len(list_leavers(tx, election, everybody)))
-    for each in everybody:
-        if each.stage == CandidateStatus.ASKED and each not in successors:
-            row = elections.to_change(tx, each)
+    tx, candidates = ctx.tx, elections.list_candidates(ctx.tx, election.id)
+    successors = _list_successors(ctx, election, candidates, len(list_leavers(tx, election, candidates)))
+    for candidate in candidates:
+        if candidate.stage == CandidateStatus.ASKED and candidate not in successors:
+            row = elections.to_change(tx, candidate)
             row.stage, row.offered_at = CandidateStatus.STANDS, None
-        elif each.stage != CandidateStatus.ASKED and each in successors:
-            row = elections.to_change(tx, each)
+        elif candidate.stage != CandidateStatus.ASKED and candidate in successors:
+            row = elections.to_change(tx, candidate)
             row.stage, row.offered_at = CandidateStatus.ASKED, ctx.now
             poll = lookup.last_poll(tx, election.key)
-            audit.log_event(ctx, "election.asked", poll, {"participant": each.participant}, by=None)
+            audit.log_event(ctx, "election.asked", poll, {"participant": candidate.participant}, by=None)
             outbox.schedule_job(tx, EXPIRE_OFFERS_JOB, str(election.group_id), ctx.now + OFFER_PERIOD)
-            delivery_log.wake_participants(tx, election.group_id, [each.participant], ctx.now)
+            delivery_log.wake_participants(tx, election.group_id, [candidate.participant], ctx.now)
             delivery_log.wake_coordinators(tx, election.group_id, ctx.now)
 
 
@@ -91,9 +91,9 @@ def accept(ctx: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Repl
         CommandError: A seat limit has been reached since the offer was made.
     """
     tx, election = ctx.tx, elections.get_by_key(ctx.tx, poll.subject)
-    everybody = elections.list_candidates(tx, election.id)
-    leavers = list_leavers(tx, election, everybody)
-    if mine not in _list_successors(ctx, election, everybody, len(leavers)):
+    candidates = elections.list_candidates(tx, election.id)
+    leavers = list_leavers(tx, election, candidates)
+    if mine not in _list_successors(ctx, election, candidates, len(leavers)):
         text = Text("You cannot take this seat, because a seat limit has been reached since it was offered.")
         raise CommandError(text, buttons=(views.decline_button(poll),))
     leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant)
@@ -125,5 +125,7 @@ def members_changed(
         poll = lookup.last_poll(ctx.tx, election.key)
         if poll.ended_at is not None:
             update_offers(ctx, election)
-        elif any(each.participant in changed for each in elections.list_candidates(ctx.tx, election.id)):
+        elif any(
+            candidate.participant in changed for candidate in elections.list_candidates(ctx.tx, election.id)
+        ):
             opening.refresh_card(ctx.tx, poll)

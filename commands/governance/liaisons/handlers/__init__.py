@@ -1,0 +1,1 @@
+"""Command handlers and state transitions for liaison requests."""

@@ -1,4 +1,4 @@
-"""Shows requests: one by one, in lists, in the inbox, and in channels."""
+"""Handlers that show and list liaison requests."""
 
 from __future__ import annotations
 
@@ -20,35 +20,44 @@ ON_PAGE = 50
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    """Show a request with its history and the buttons that the caller can use."""
     request = command.request
-    seen = read(ctx, request, with_steps=True)
-    blocks = views.shown(seen, list_allowed_buttons(ctx, request), is_page=ctx.is_page)
-    return Reply(blocks, entry=views.entry(seen) if ctx.is_page else None)
+    view = read(ctx, request, with_steps=True)
+    blocks = views.shown(view, list_allowed_buttons(ctx, request), is_page=ctx.is_page)
+    return Reply(blocks, entry=views.entry(view) if ctx.is_page else None)
 
 
 def list_requests(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    """One list for what the group asks and what it is asked. What is late stands first."""
-    group_id, closed, most = ctx.group.id, command.closed, ON_PAGE if ctx.is_page else LISTED
-    found = list_visible_requests(ctx, is_open=not closed, most=most + 1, skip=(command.page - 1) * most)
-    every = [] if closed else list_visible_requests(ctx, is_open=True, most=MOST_COUNTED)
-    other = make_button(Text("Open requests"), List.path, group_id)
+    """Show a page of the requests that the group has sent or received, overdue ones first."""
+    group_id, closed, page_size = ctx.group.id, command.closed, ON_PAGE if ctx.is_page else LISTED
+    requests = list_visible_requests(
+        ctx, is_open=not closed, most=page_size + 1, skip=(command.page - 1) * page_size
+    )
+    open_requests = [] if closed else list_visible_requests(ctx, is_open=True, most=MOST_COUNTED)
+    open_button = make_button(Text("Open requests"), List.path, group_id)
     buttons = [
-        other if closed else make_button(Text("Requests that are over"), List.path, group_id, closed="yes")
+        open_button
+        if closed
+        else make_button(Text("Requests that are over"), List.path, group_id, closed="yes")
     ]
-    if len(found) > most:
-        following = Text("Next", context="page")
+    if len(requests) > page_size:
+        next_label = Text("Next", context="page")
         buttons.insert(
             0,
             make_next_page_button(
-                following, List.path, group_id, command.page, closed="yes" if closed else ""
+                next_label, List.path, group_id, command.page, closed="yes" if closed else ""
             ),
         )
     if can_use(ctx, get_signature(Ask)):
         buttons.append(make_button(Text("Ask another group"), Ask.path, group_id))
-    readings = [read(ctx, each) for each in found[:most]]
-    return Reply(tuple(views.listed(readings, every, ctx.now, buttons, closed=closed, is_page=ctx.is_page)))
+    request_views = [read(ctx, request) for request in requests[:page_size]]
+    return Reply(
+        tuple(
+            views.listed(request_views, open_requests, ctx.now, buttons, closed=closed, is_page=ctx.is_page)
+        )
+    )
 
 
 def alone(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """`/request` shows the list. Its button opens the window."""
+    """Show the list when the command is typed without arguments. Otherwise return None to open the form."""
     return list_requests(ctx, List()) if ctx.is_typed and ctx.group_or_none else None

@@ -1,4 +1,7 @@
-"""Each change of a request passes here. It is written once, entered in the record of every group on it, and told."""
+"""State transitions of liaison requests.
+
+Every change passes through here. It is stored once, logged in the audit log of each party, and notified.
+"""
 
 from __future__ import annotations
 
@@ -24,17 +27,18 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 OFFER = "request offer"
+"""The card of an open offer. Its subject is the request's key."""
 ANSWER = "request answer"
-"""Cards in channels. The subject of an offer is the key of its request, that of an answer `key/step`."""
+"""The card that announces a response. Its subject is `<request key>/<event id>`."""
 UNDONE = "request.undone"
 
 
 class RequestChanges(TypedDict, total=False):
-    """The values of a request that a step can change."""
+    """The fields of a request that an event can change."""
 
     state: RequestStatus
-    holder_id: int
-    taken_by: int
+    assigned_group_id: int
+    claimed_by: int
     due_at: datetime
 
 
@@ -47,7 +51,7 @@ def add_side(
     is_advice: bool = False,
     is_unknown: bool = False,
 ) -> None:
-    """The group is on the request from now on. If it was before, it keeps its number."""
+    """Make a group a party to a request. A group that was one before keeps its number for it."""
     tx = ctx.tx
     people.lock_group(tx, group_id)
     side = tx.get(SideRow, (request_id, group_id))
@@ -62,14 +66,14 @@ def add_side(
 
 
 def offer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """The whole family of the group that asks sees it."""
+    """Add all groups related to the sender as parties, and post the offer in their channels."""
     tx = ctx.tx
     others = [group.id for group in subgroups.list_related_groups(tx, request.asker_id)]
     for group_id in others:
         add_side(ctx, request.id, group_id, request.asker_id)
     for group_id in (request.asker_id, *others):
-        for home in groups.list_channel_addresses(tx, group_id):
-            outbox.enqueue_card(tx, OFFER, request.key, home, ctx.now)
+        for channel in groups.list_channel_addresses(tx, group_id):
+            outbox.enqueue_card(tx, OFFER, request.key, channel, ctx.now)
         delivery_log.wake_email_members(tx, group_id, ctx.now)
 
 
@@ -83,42 +87,57 @@ def take(
     leaving: Iterable[int] = (),
     **changes: Unpack[RequestChanges],
 ) -> LiaisonRequest:
-    """The group that has `request` takes a step. `changes`: new values of the request. `leaving`: groups for which this
-    is the last step. Returns the request as it is then."""
-    tx, group_id, gone = ctx.tx, request.group_id, set(leaving)
-    now = _update_request(tx, request, changes)
-    step = RequestEvent(
+    """Record an event by the request's group, log it for every party, and notify them.
+
+    Args:
+        ctx: The command context.
+        request: The request as the acting group sees it.
+        kind: What happened.
+        text: The response, reason or note that goes with the event.
+        poll_key: The consensus call whose outcome is the response, if any.
+        leaving: Ids of the groups for which this is the last event.
+        **changes: New values for the request.
+
+    Returns:
+        The updated request.
+    """
+    tx, group_id, leaving_ids = ctx.tx, request.group_id, set(leaving)
+    updated = _update_request(tx, request, changes)
+    event = RequestEvent(
         request_id=request.id,
         group_id=group_id,
         kind=kind.value,
-        to_id=now.holder_id,
+        to_id=updated.holder_id,
         text=text,
         poll_key=poll_key,
-        due_at=now.due_at,
+        due_at=updated.due_at,
         at=ctx.now,
     )
-    step_id = tx.save(step).id
-    facts: dict[str, AuditValue] = {"state": now.state, "due": audit_chain.format_timestamp(now.due_at)}
-    if said := request.text if kind in (Kind.ASKED, Kind.OFFERED) else text:
-        facts["text"] = said
+    event_id = tx.save(event).id
+    facts: dict[str, AuditValue] = {
+        "state": updated.state,
+        "due": audit_chain.format_timestamp(updated.due_at),
+    }
+    if logged_text := request.text if kind in (Kind.ASKED, Kind.OFFERED) else text:
+        facts["text"] = logged_text
     for side in liaisons.sides(tx, request.id):
         if side.left_at:
             continue
-        is_own, leaves = side.group_id == group_id, side.group_id in gone
+        is_own, leaves = side.group_id == group_id, side.group_id in leaving_ids
         row = tx.get_one(SideRow, (request.id, side.group_id))
         row.is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
-        row.left_at, row.is_open = step_id if leaves else 0, not leaves and not now.is_over
+        row.left_at, row.is_open = event_id if leaves else 0, not leaves and not updated.is_over
         row.changed_at = ctx.now
         _enter(ctx, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
-        only_looks = now.state == RequestStatus.OFFERED and side.group_id != request.asker_id
-        is_within = request.holder_id == request.asker_id  # One of its own members has taken it.
-        if not ((is_own and ctx.membership_or_none and not is_within) or leaves or only_looks):
-            _tell(ctx, now, side)
+        is_bystander = updated.state == RequestStatus.OFFERED and side.group_id != request.asker_id
+        is_internal = request.holder_id == request.asker_id  # A member of the sending group has claimed it.
+        if not ((is_own and ctx.membership_or_none and not is_internal) or leaves or is_bystander):
+            _tell(ctx, updated, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
         delivery_log.wake_email_members(tx, request.asker_id, ctx.now)
-        for home in groups.list_channel_addresses(tx, request.asker_id):
-            outbox.enqueue_card(tx, ANSWER, f"{request.key}/{step_id}", home, ctx.now)
-    return _follow_up(ctx, now)
+        for channel in groups.list_channel_addresses(tx, request.asker_id):
+            outbox.enqueue_card(tx, ANSWER, f"{request.key}/{event_id}", channel, ctx.now)
+    return _follow_up(ctx, updated)
 
 
 def _update_request(tx: UnitOfWork, request: LiaisonRequest, changes: RequestChanges) -> LiaisonRequest:
@@ -130,21 +149,20 @@ def _update_request(tx: UnitOfWork, request: LiaisonRequest, changes: RequestCha
 def _enter(
     ctx: CommandContext[UnitOfWork], side: Side, by: int, kind: str, facts: Mapping[str, AuditValue]
 ) -> None:
-    """In the record of one group. Only the group `by` learns who did it."""
+    """Add an entry to one party's audit log. Only the acting group learns which member acted."""
     if not side.is_closed:
-        others: dict[str, AuditValue] = {} if side.group_id == by else {audit.BY_OTHER_GROUP: "yes"}
-        audit.log_event(ctx, kind, side, {**facts, **others}, by=None if others else audit.CALLER)
+        origin: dict[str, AuditValue] = {} if side.group_id == by else {audit.BY_OTHER_GROUP: "yes"}
+        audit.log_event(ctx, kind, side, {**facts, **origin}, by=None if origin else audit.CALLER)
         pinned_card.refresh(ctx.tx, side.group_id)
 
 
 def _persons(tx: UnitOfWork, request: LiaisonRequest, group_id: int) -> list[int]:
-    """Who looks after it in one group."""
-    taker = (
+    claimant = (
         notifications.list_person_ids(tx, group_id, [request.taken_by])
         if request.holder_id == group_id
         else []
     )
-    return [*{seat.person_id for seat in memberships.list_facilitators(tx, group_id)}.union(taker)]
+    return [*{member.person_id for member in memberships.list_facilitators(tx, group_id)}.union(claimant)]
 
 
 def _tell(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, side: Side) -> None:
@@ -164,7 +182,7 @@ def _follow_up(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> Liai
 
 
 def remind(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """It is due soon, or late. The group that has it hears so, and the one that asks once it is late."""
+    """Remind the assigned group of a request, or all parties once it is overdue, and schedule the next."""
     sides = [side for side in liaisons.sides(ctx.tx, request.id) if not side.left_at]
     for side in sides:
         if not side.is_closed and (side.group_id == request.holder_id or request.is_late(ctx.now)):
@@ -175,7 +193,7 @@ def remind(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
 
 
 def snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:
-    """What `restore` needs, taken before a step."""
+    """Capture the state that `restore_snapshot` needs to undo the next event."""
     sides = [side.model_dump(include=set(SideBase.model_fields)) for side in liaisons.sides(tx, request.id)]
     return {
         "key": request.key,
@@ -190,16 +208,20 @@ def undo_button(
     request: LiaisonRequest,
     before: Mapping[str, Any],
 ) -> tuple[Button, ...]:
-    """For the step that was just taken."""
+    """Make the Undo button for the event that was just recorded."""
     return make_undo_buttons(ctx, command, step=liaisons.steps(ctx.tx, request.id)[-1].id, **before)
 
 
 def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> LiaisonRequest:
-    """Takes the last step back. Raises CommandError if another one has followed it."""
+    """Delete a request's latest event and restore the state before it.
+
+    Raises:
+        CommandError: Another event has followed it.
+    """
     tx, request = ctx.tx, liaisons.by_key(ctx.tx, ctx.group.id, before["key"])
     if request is None or liaisons.steps(tx, request.id)[-1].id != before["step"]:
         raise undo_conflict_error()
-    earlier = {each["group_id"]: SideRow.model_validate(each) for each in before["sides"]}
+    earlier = {saved["group_id"]: SideRow.model_validate(saved) for saved in before["sides"]}
     for side in liaisons.sides(tx, request.id):
         if side.left_at in (0, before["step"]):
             _enter(ctx, side, ctx.group.id, UNDONE, {})
@@ -212,8 +234,8 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Liais
     values = before["values"]
     changes = RequestChanges(
         state=RequestStatus(values["state"]),
-        holder_id=values["holder_id"],
-        taken_by=values["taken_by"],
+        assigned_group_id=values["assigned_group_id"],
+        claimed_by=values["claimed_by"],
         due_at=datetime.fromisoformat(values["due_at"]),
     )
     return _follow_up(ctx, _update_request(tx, request, changes))

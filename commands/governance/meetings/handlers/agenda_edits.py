@@ -1,4 +1,4 @@
-"""Topics are added, changed, and taken off the agenda."""
+"""Showing the agenda, and editing or removing its items."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from storage.session import UnitOfWork
 
 
 def show_agenda(ctx: CommandContext[UnitOfWork], command: Agenda) -> Reply:
-    """Of the next meeting. Words behind it are a new topic: its window opens."""
+    """Show the agenda of the given or next meeting. If text is given, open the form that adds it as an item."""
     meeting = command.meeting or next(iter(meetings.list_upcoming(ctx.tx, ctx.group.id, 1)), None)
     if meeting is None or meeting.planned_at < ctx.begins:
         raise CommandError(Text("No meeting is planned."))
@@ -42,84 +42,92 @@ def show_agenda(ctx: CommandContext[UnitOfWork], command: Agenda) -> Reply:
 
 
 def _find_topic(ctx: CommandContext[UnitOfWork], meeting: Meeting, typed: str) -> AgendaItem | None:
-    """Return the topic that a member added, by its number on the agenda or by its full title."""
-    points = agenda.list_agenda_items(ctx.registry, ctx.tx, ctx.group, meeting, ctx.now)
-    for number, point in enumerate(points, 1):
+    """Return an item that a member added, by its number on the agenda or by its full title."""
+    entries = agenda.list_agenda_items(ctx.registry, ctx.tx, ctx.group, meeting, ctx.now)
+    for number, entry in enumerate(entries, 1):
         if (
-            point.topic
-            and point.topic.raised_by
-            and normalize_name(typed) in (str(number), normalize_name(point.topic.text))
+            entry.topic
+            and entry.topic.raised_by
+            and normalize_name(typed) in (str(number), normalize_name(entry.topic.text))
         ):
-            return point.topic
+            return entry.topic
     return None
 
 
 def _own_topic(ctx: CommandContext[UnitOfWork], meeting: Meeting, typed: str) -> AgendaItem:
-    """Who added it can change it, and facilitators. Once the meeting has begun, topics keep their numbers. Raises
-    CommandError."""
+    """Return an agenda item that the caller added, or any added item if they manage the meeting.
+
+    Raises:
+        CommandError: There is no such item, the caller may not change it, or the meeting has begun.
+    """
     may_remove(ctx, meeting)
-    topic = _find_topic(ctx, meeting, typed)
-    if topic is None:
+    item = _find_topic(ctx, meeting, typed)
+    if item is None:
         text = Text("Nobody added a topic “{topic}” to this meeting.", topic=typed)
         raise CommandError(text, buttons=(cards.details(meeting),))
-    if topic.raised_by != ctx.membership.number and not changes(ctx, meeting):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=topic.name))
-    return topic
+    if item.raised_by != ctx.membership.number and not changes(ctx, meeting):
+        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=item.name))
+    return item
 
 
 def edit(ctx: CommandContext[UnitOfWork], command: EditAgendaItem) -> Reply:
-    """Only facilitators change the order. What features bring to the agenda keeps its place."""
+    """Change the text, duration or position of an agenda item.
+
+    Only those who manage the meeting can reorder items. Business that features report keeps its position.
+    """
     tx, meeting = ctx.tx, command.meeting
-    topic = _own_topic(ctx, meeting, command.topic)
+    item = _own_topic(ctx, meeting, command.topic)
     if not (command.text or command.minutes or command.place):
         raise invalid_argument(
             "text", Text("Say what changes, such as {example}.", example=Code("minutes:20"))
         )
     if command.place and not changes(ctx, meeting):
         raise permission_denied(Text("Only a facilitator or a coordinator can do this."))
-    known = list(agenda_items.list_for_meeting(tx, meeting.id))
-    others = [each for each in known if each.id != topic.id]
+    items = list(agenda_items.list_for_meeting(tx, meeting.id))
+    others = [other for other in items if other.id != item.id]
     if command.text:
         agenda.must_fit(others, command.text)
-    order = known
+    order = items
     if command.place:
-        points = agenda.list_agenda_items(ctx.registry, tx, ctx.group, meeting, ctx.now)
-        ahead = [each for each in points if not (each.topic and each.topic.id == topic.id)][
+        entries = agenda.list_agenda_items(ctx.registry, tx, ctx.group, meeting, ctx.now)
+        preceding = [other for other in entries if not (other.topic and other.topic.id == item.id)][
             : command.place - 1
         ]
-        place = sum(each.topic in others for each in ahead)
-        order = [*others[:place], topic, *others[place:]]
-    minutes = command.minutes or topic.minutes
-    require_change((topic.text, topic.minutes, known), (command.text or topic.text, minutes, order))
-    seq = audit.log_event(ctx, "meeting.topic-edited", meeting, {"topic": topic.text_seq}, text=command.text)
-    row = tx.get_one(TopicRow, topic.id)
-    row.text_seq, row.minutes = seq if command.text else topic.text_seq, minutes
+        position = sum(other.topic in others for other in preceding)
+        order = [*others[:position], item, *others[position:]]
+    minutes = command.minutes or item.minutes
+    require_change((item.text, item.minutes, items), (command.text or item.text, minutes, order))
+    seq = audit.log_event(ctx, "meeting.topic-edited", meeting, {"topic": item.text_seq}, text=command.text)
+    row = tx.get_one(TopicRow, item.id)
+    row.text_seq, row.minutes = seq if command.text else item.text_seq, minutes
     if command.place:
-        for place, each in enumerate(order, -len(order)):  # Below 0, where new ones are added.
-            row = tx.get_one(TopicRow, each.id)
-            row.place, row.meeting_id = place, meeting.id
+        for position, other in enumerate(order, -len(order)):  # Negative, because new items are added at 0.
+            row = tx.get_one(TopicRow, other.id)
+            row.place, row.meeting_id = position, meeting.id
     _show_change(ctx, meeting)
-    tx.write_deferred()  # Its words are read from the record.
+    tx.write_deferred()  # The item's text is read from the audit log.
     return Reply((Paragraph(Text("Topic changed")), *show.show(ctx, Show(meeting=meeting)).blocks))
 
 
 def remove(ctx: CommandContext[UnitOfWork], command: RemoveAgendaItem) -> Reply:
+    """Remove an item from the agenda, and notify the member who added it."""
     meeting = command.meeting
-    topic = _own_topic(ctx, meeting, command.topic)
+    item = _own_topic(ctx, meeting, command.topic)
     seq = audit.log_event(
-        ctx, "meeting.topic-removed", meeting, {"topic": topic.text_seq}, reason=command.reason
+        ctx, "meeting.topic-removed", meeting, {"topic": item.text_seq}, reason=command.reason
     )
-    ctx.tx.delete(ctx.tx.get_one(TopicRow, topic.id))
+    ctx.tx.delete(ctx.tx.get_one(TopicRow, item.id))
     _show_change(ctx, meeting)
     change_notices.add_change_notice(
-        ctx, seq, topic.text, notifications.list_person_ids(ctx.tx, meeting.group_id, [topic.raised_by])
+        ctx, seq, item.text, notifications.list_person_ids(ctx.tx, meeting.group_id, [item.raised_by])
     )
-    kept = topic.model_dump(include={"meeting_id", "raised_by", "text_seq", "minutes"})
-    undo = make_undo_buttons(ctx, RemoveAgendaItem, meeting=meeting.key, seq=seq, topic=kept)
-    return Reply(render_ended(Text("Off the agenda:"), verbatim(topic.text), command.reason, undo))
+    saved = item.model_dump(include={"meeting_id", "raised_by", "text_seq", "minutes"})
+    undo = make_undo_buttons(ctx, RemoveAgendaItem, meeting=meeting.key, seq=seq, topic=saved)
+    return Reply(render_ended(Text("Off the agenda:"), verbatim(item.text), command.reason, undo))
 
 
 def put_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+    """Put a removed item back on the agenda, if the meeting is still planned."""
     meeting = meetings.find_anywhere(ctx.tx, before["meeting"])
     if meeting is None or meeting.state != MeetingStatus.PLANNED:
         raise undo_conflict_error()

@@ -1,7 +1,8 @@
-"""Approved minutes stay as they are, whatever becomes of the things that they tell of.
+"""Storing approved minutes, which do not change with the entities that they mention.
 
-Erasing a person has to work there, too. So names and what people wrote are taken out before the text is kept, and put
-in again when it is read. What was erased meanwhile is missing."""
+Erasing a person has to work here too. Names and personal text are therefore replaced by placeholders before
+the minutes are stored, and looked up again when they are read. Anything erased in the meantime is missing.
+"""
 
 from __future__ import annotations
 
@@ -29,21 +30,21 @@ from storage.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
 _MARK: Final = "\x02"
-"""Nobody can type it."""
+"""A control character, which users cannot type."""
 _NAME: Final = "name"
 
 
 def dated(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
-    """With whole dates: "Thu 7 Jan" would be another day next year."""
+    """Replace short and relative dates by full ones, since "Thu 7 Jan" is ambiguous a year later."""
 
-    def whole(arg: TextArg) -> TextArg:
+    def expand(arg: TextArg) -> TextArg:
         return LongDate(arg.at) if isinstance(arg, RelativeTime | ShortDateTime | ShortDay | DueDate) else arg
 
-    return tuple(with_each(part, whole) for part in parts)
+    return tuple(with_each(part, expand) for part in parts)
 
 
 def keep(tx: UnitOfWork, meeting: Meeting, parts: Sequence[LazyText], for_others: Sequence[LazyText]) -> None:
-    """`parts` as members read them."""
+    """Store the members' and the public version of the minutes, with placeholders for personal values."""
     texts: set[str] = set()
 
     def collect(arg: TextArg) -> TextArg:
@@ -52,32 +53,32 @@ def keep(tx: UnitOfWork, meeting: Meeting, parts: Sequence[LazyText], for_others
 
     for part in parts:
         with_each(part, collect)
-    marks = {
+    placeholders = {
         name: f"{_MARK}{_NAME} {number}" for number, name in audit.names(tx, meeting.group_id).items() if name
     }
-    for topic in agenda_items.list_for_meeting(tx, meeting.id):
-        if topic.text_seq:
-            marks[topic.text] = f"{_MARK}text {topic.text_seq}"
-    for each in audit.openings(tx, meeting.group_id, meeting.began_seq):
-        if each.value in texts:
-            marks[each.value] = f"{_MARK}{each.field} {each.seq}"
+    for item in agenda_items.list_for_meeting(tx, meeting.id):
+        if item.text_seq:
+            placeholders[item.text] = f"{_MARK}text {item.text_seq}"
+    for personal in audit.openings(tx, meeting.group_id, meeting.began_seq):
+        if personal.value in texts:
+            placeholders[personal.value] = f"{_MARK}{personal.field} {personal.seq}"
 
-    def hide(arg: TextArg) -> TextArg:
-        return marks.get(arg, arg) if isinstance(arg, str) else arg
+    def to_placeholder(arg: TextArg) -> TextArg:
+        return placeholders.get(arg, arg) if isinstance(arg, str) else arg
 
-    def packed(some: Sequence[LazyText]) -> str:
-        return serialize_reply(Reply(tuple(Paragraph(with_each(part, hide)) for part in some)))
+    def serialize(version: Sequence[LazyText]) -> str:
+        return serialize_reply(Reply(tuple(Paragraph(with_each(part, to_placeholder)) for part in version)))
 
-    approved_minutes.add(tx, meeting.id, packed(parts), packed(for_others))
+    approved_minutes.add(tx, meeting.id, serialize(parts), serialize(for_others))
 
 
 def read(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) -> tuple[LazyText, ...]:
-    """Its parts. Empty where nothing was approved."""
+    """Return the parts of the approved minutes, or an empty tuple if there are none."""
     minutes = approved_minutes.of_meeting(tx, meeting.id) if meeting.approved_at is not None else None
     if minutes is None:
         return ()
 
-    def show(arg: TextArg) -> TextArg:
+    def resolve(arg: TextArg) -> TextArg:
         if not isinstance(arg, str) or not arg.startswith(_MARK):
             return arg
         field, _, number = arg.removeprefix(_MARK).partition(" ")
@@ -88,4 +89,4 @@ def read(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) -> tuple[LazyText
         )
 
     blocks = deserialize_reply(minutes.text if is_member else minutes.for_others).blocks
-    return tuple(with_each(block.text, show) for block in blocks if isinstance(block, Paragraph))
+    return tuple(with_each(block.text, resolve) for block in blocks if isinstance(block, Paragraph))

@@ -1,5 +1,7 @@
-"""Who can come to a meeting, and who is there: members, and people without an account, whom others name. A vote never
-tells it."""
+"""RSVPs and attendance, for members and for guests whom others name.
+
+Attendance is never inferred from a vote.
+"""
 
 from __future__ import annotations
 
@@ -37,95 +39,110 @@ NAMED: Final = DailyQuota(
 
 
 def come(ctx: CommandContext[UnitOfWork], command: Rsvp) -> Reply:
-    """Before it begins, people say whether they can come. From then on, that they are there, or were."""
-    meeting, answer = command.meeting, command.answer
+    """Record an RSVP before the meeting, or presence or absence once it has begun."""
+    meeting, response = command.meeting, command.answer
     may_come(ctx, meeting)
-    if meeting.state == MeetingStatus.PLANNED and answer is Answer.HERE:
+    if meeting.state == MeetingStatus.PLANNED and response is Answer.HERE:
         raise CommandError(Text("This meeting has not begun."))
     _validate_guest_names(command.who)
-    replies = [_answer_for(ctx, meeting, answer, who) for who in command.who or (None,)]
+    replies = [_answer_for(ctx, meeting, response, who) for who in command.who or (None,)]
     return Reply(tuple(block for reply in replies for block in reply.blocks))
 
 
 def _answer_for(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, answer: Answer, who: PersonRef | None
 ) -> Reply:
-    tx, (number, name) = ctx.tx, who_is_meant(ctx, meeting, who)
+    tx, (participant, name) = ctx.tx, who_is_meant(ctx, meeting, who)
     if meeting.state == MeetingStatus.PLANNED:
-        meetings.answer(tx, meeting, number, answer.value, None)
-        delivery_log.wake_participants(tx, meeting.group_id, [number], ctx.now)
+        meetings.answer(tx, meeting, participant, answer.value, None)
+        delivery_log.wake_participants(tx, meeting.group_id, [participant], ctx.now)
         return Reply(cards.answered(meeting, answer, name))
     if answer is Answer.CAN:
         raise CommandError(Text("It has begun. Say that you are there."), buttons=cards.say_here(meeting))
     if answer is Answer.CANNOT:
-        return _leave_out(ctx, meeting, number, name)
-    if not attend(ctx, meeting, number):
+        return _leave_out(ctx, meeting, participant, name)
+    if not attend(ctx, meeting, participant):
         raise CommandError(Text("{name} says that they were not there.", name=name))
-    return Reply(cards.is_here(meeting, number, name, public=ctx.group.public_from is not None))
+    return Reply(cards.is_here(meeting, participant, name, public=ctx.group.public_from is not None))
 
 
 def _leave_out(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int, name: str) -> Reply:
-    """Who was not on the list sends their regrets by it. Others are taken off: by themselves, by who named them, or by
-    a facilitator."""
-    before, own = _answer_of(ctx, meeting, number), _own_number(ctx)
+    """Record apologies for someone who is not on the attendance list, or remove someone who is.
+
+    People can be removed by themselves, by whoever named them, or by the chair.
+    """
+    before, caller = _answer_of(ctx, meeting, number), _own_number(ctx)
     if before is None or before.here_at is None:
         if ctx.is_undo or (name and not is_chair(ctx, meeting)):
             return Reply(cards.is_not_here(name))
         meetings.answer(ctx.tx, meeting, number, Answer.CANNOT, None, before.said_by if before else 0)
         return Reply(cards.is_excused(name))
-    if own not in (number, before.said_by) and not is_chair(ctx, meeting):
+    if caller not in (number, before.said_by) and not is_chair(ctx, meeting):
         raise permission_denied(Text("Only {name} or a facilitator can change this.", name=name))
-    meetings.answer(ctx.tx, meeting, number, before.answer, None, 0 if ctx.is_undo else own)
+    meetings.answer(ctx.tx, meeting, number, before.answer, None, 0 if ctx.is_undo else caller)
     audit.log_event(ctx, "meeting.missed", meeting, members={"participant": number})
     return Reply(cards.is_not_here(name))
 
 
 def attend(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> bool:
-    """The caller says that this participant is there. False: they said that they were not, and their own word holds."""
-    before, own = _answer_of(ctx, meeting, number), _own_number(ctx)
-    is_here, said_by = (before.here_at is not None, before.said_by) if before else (False, 0)
-    if (is_here and (own != number or said_by == own)) or (own != number and said_by == number):
-        return is_here
-    meetings.answer(ctx.tx, meeting, number, before.answer if before else "", ctx.now, own)
+    """Record the caller's statement that a participant is present.
+
+    Returns:
+        False if the participant has declared themselves absent, which nobody else can override.
+    """
+    before, caller = _answer_of(ctx, meeting, number), _own_number(ctx)
+    is_present, marked_by = (before.here_at is not None, before.said_by) if before else (False, 0)
+    if (is_present and (caller != number or marked_by == caller)) or (
+        caller != number and marked_by == number
+    ):
+        return is_present
+    meetings.answer(ctx.tx, meeting, number, before.answer if before else "", ctx.now, caller)
     audit.log_event(ctx, ATTENDED, meeting, members={"participant": number})
     return True
 
 
 def _answer_of(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> Attendance | None:
     return next(
-        (each for each in meetings.list_attendance(ctx.tx, meeting.id) if each.participant == number), None
+        (
+            attendee
+            for attendee in meetings.list_attendance(ctx.tx, meeting.id)
+            if attendee.participant == number
+        ),
+        None,
     )
 
 
 def who_is_meant(ctx: CommandContext[UnitOfWork], meeting: Meeting, who: PersonRef | None) -> tuple[int, str]:
-    """The number of who is meant; and their name, if it is not the caller. Whom nobody knows here gets a number, too:
-    nobody needs an account to be heard."""
+    """Return the participant number of the person named, and their name unless it is the caller.
+
+    An unknown person is added as a guest, so that nobody needs an account to be heard.
+    """
     if who is None or _is_caller(who):
         return _own_number(ctx), ""
     tx, mention, name = ctx.tx, who.account, who.name.removeprefix("@").strip()
-    answers = meetings.list_attendance(tx, meeting.id)
-    _must_speak_for_others(ctx, meeting, answers)
-    if seat := memberships.find_member(tx, who.seat_id) if who.seat_id else None:
-        return seat.number, seat.name
-    here = (
-        each
-        for each in answers
-        if name == f"#{each.participant}" or normalize_name(each.name) == normalize_name(name)
+    attendees = meetings.list_attendance(tx, meeting.id)
+    _must_speak_for_others(ctx, meeting, attendees)
+    if membership := memberships.find_member(tx, who.seat_id) if who.seat_id else None:
+        return membership.number, membership.name
+    matches = (
+        attendee
+        for attendee in attendees
+        if name == f"#{attendee.participant}" or normalize_name(attendee.name) == normalize_name(name)
     )
-    if (known := next(here, None)) is not None:
-        return known.participant, known.name
+    if (match := next(matches, None)) is not None:
+        return match.participant, match.name
     _validate_guest_names([who])
     if not normalize_name(name):
         raise invalid_argument("who", Text("A name needs letters or numbers."))
     require_quota(ctx, NAMED)
-    if (number := meetings.visitor(tx, ctx.group.id, normalize_name(name))) is None:
+    if (participant := meetings.visitor(tx, ctx.group.id, normalize_name(name))) is None:
         person = tx.person_of(mention, name, ctx.now) if mention else people.add_expected(tx, name, ctx.now)
-        number = memberships.add_guest(tx, ctx.group.id, person, name, ctx.now)
-    return number, name
+        participant = memberships.add_guest(tx, ctx.group.id, person, name, ctx.now)
+    return participant, name
 
 
 def _own_number(ctx: CommandContext[UnitOfWork]) -> int:
-    """Also of somebody in the channel who is no member."""
+    """Return the caller's participant number, adding a non-member in the channel as a guest."""
     if ctx.membership_or_none is not None:
         return ctx.membership_or_none.number
     if ctx.is_outside or ctx.person.waits:
@@ -141,13 +158,15 @@ def _own_number(ctx: CommandContext[UnitOfWork]) -> int:
 def _must_speak_for_others(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, answers: list[Attendance]
 ) -> None:
-    """Everybody who is there can, and facilitators."""
-    seat = ctx.membership_or_none
-    if seat is not None and seat.acts_as.rank >= Role.FACILITATOR.rank:
+    """Check that the caller is a facilitator, or is present at the meeting."""
+    membership = ctx.membership_or_none
+    if membership is not None and membership.acts_as.rank >= Role.FACILITATOR.rank:
         return
     if meeting.state == MeetingStatus.PLANNED:
         raise permission_denied(Text("Only facilitators can answer for others."))
-    if seat is None or not any(each.participant == seat.number and each.here_at for each in answers):
+    if membership is None or not any(
+        attendee.participant == membership.number and attendee.here_at for attendee in answers
+    ):
         raise permission_denied(Text("Say first that you are there."), *cards.say_here(meeting))
 
 
@@ -156,6 +175,5 @@ def _is_caller(who: PersonRef | None) -> bool:
 
 
 def _validate_guest_names(persons: Sequence[PersonRef]) -> None:
-    """Raises CommandError."""
     if any(len(who.name) > NAME for who in persons if who.seat_id is None):
         raise invalid_argument("who", Text("A name has {most} characters at most.", most=NAME))

@@ -1,4 +1,4 @@
-"""Who leads a meeting: what they decide there, their inbox, and who stands in for them."""
+"""The chair's commands: proposing a decision, and confirming a meeting."""
 
 from __future__ import annotations
 
@@ -21,21 +21,19 @@ from storage.session import UnitOfWork
 
 
 def decide(ctx: CommandContext[UnitOfWork], command: Decide) -> Reply:
-    """Members who are absent are asked, too. So no room decides over their heads."""
+    """Open a consensus call on what the meeting agreed, so that absent members are asked too."""
     try:
         meeting = get_current_meeting(ctx, command.meeting)
-    except CommandError as refusal:  # Somebody may have ended it while they wrote.
-        ask = Text("To ask the members all the same: {line}", line=Code(f"/call {command.text}"))
-        raise CommandError(
-            Text("{why} {ask}", why=refusal.text, ask=ask), buttons=refusal.buttons
-        ) from refusal
+    except CommandError as error:  # The meeting may have been adjourned while the caller was typing.
+        hint = Text("To ask the members all the same: {line}", line=Code(f"/call {command.text}"))
+        raise CommandError(Text("{why} {ask}", why=error.text, ask=hint), buttons=error.buttons) from error
     reply = opening.call_agreed(ctx, command.text, meeting.short, again=command.again)
     attend(ctx, meeting, ctx.membership.number)
     return replace(reply, blocks=(*reply.blocks, *render_chair_controls(ctx, meeting)))
 
 
 def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
-    """The answer to "It has no topics. Shall it take place?"."""
+    """Confirm that a meeting with an empty agenda goes ahead."""
     may_change(ctx, command.meeting)
     meeting = command.meeting
     if not meeting.is_kept:

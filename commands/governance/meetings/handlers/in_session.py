@@ -1,4 +1,4 @@
-"""The meeting that runs: which one it is, at which topic, who speaks, and who may lead it."""
+"""Finding the meeting in progress, and loading its current state."""
 
 from __future__ import annotations
 
@@ -19,12 +19,16 @@ from storage.session import UnitOfWork
 
 
 def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) -> Meeting:
-    """The one that was `named`, or the only one that runs. Raises CommandError."""
+    """Return the named meeting, or the only one that is in progress.
+
+    Raises:
+        CommandError: The named meeting is not in progress. Without a name, none or several are.
+    """
     if named is not None:
         must_run(ctx, named)
         return named
-    run = meetings.running(ctx.tx, ctx.group.id)
-    if not run:
+    running = meetings.running(ctx.tx, ctx.group.id)
+    if not running:
         for last in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.begins):
             if last.ended_at is not None and ctx.now - last.ended_at < GRACE:
                 raise make_meeting_over_error(ctx, last)
@@ -32,30 +36,33 @@ def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) 
             Text("No meeting runs now."),
             buttons=(make_button(Text("Meetings"), "meeting list", ctx.group.id),),
         )
-    if len(run) > 1:
+    if len(running) > 1:
         raise CommandError(
-            Text("Several meetings run. Name one: {ids}.", ids=join_and(*(each.short for each in run)))
+            Text(
+                "Several meetings run. Name one: {ids}.",
+                ids=join_and(*(meeting.short for meeting in running)),
+            )
         )
-    return run[0]
+    return running[0]
 
 
 def read_running(tx: UnitOfWork, group: Group, meeting: Meeting) -> Running:
-    """As it is now."""
-    known = agenda_items.list_for_meeting(tx, meeting.id)
-    topic = agenda.running(known)
-    assert topic is not None, "the first one is taken at the beginning"
+    """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
+    items = agenda_items.list_for_meeting(tx, meeting.id)
+    item = agenda.running(items)
+    assert item is not None, "the first one is taken at the beginning"
     order = groups.get_row(tx, group.id).speakers
     return Running(
         meeting=meeting,
         group=group.name,
-        topics=known,
-        topic=topic,
-        here=sum(each.here_at is not None for each in meetings.list_attendance(tx, meeting.id)),
-        floor=floor_of(speakers.of_meeting(tx, meeting.id), order, topic.place),
+        topics=items,
+        topic=item,
+        here=sum(attendee.here_at is not None for attendee in meetings.list_attendance(tx, meeting.id)),
+        floor=floor_of(speakers.of_meeting(tx, meeting.id), order, item.place),
     )
 
 
 def render_chair_controls(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
-    """What who leads it reads after each press."""
+    """Render the current item, the speakers and the buttons that the chair sees after each action."""
     on_web = ctx.is_page or ctx.tx.capabilities.get(ctx.request.channel).has_pages
     return read_running(ctx.tx, ctx.group, meeting).chair(on_web=on_web)

@@ -1,5 +1,7 @@
-"""The minutes are the record between two moments: what was noted, asked, answered, decided, promised and done. Who was
-there is never guessed from that."""
+"""Compiling the minutes from the audit entries between a meeting's start and end.
+
+They cover notes, questions, responses, decisions and action items. Attendance is never inferred from these.
+"""
 
 from __future__ import annotations
 
@@ -26,45 +28,49 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 AT_ONCE: Final = 1000
-"""Entries of the record that are read in one query."""
+"""Audit entries that are read in one query."""
 _NEVER: Final = 2**31 - 2
 
 
 def read_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Meeting) -> Minutes:
-    """All of them, as they are now. `minutes_for` gives what one reader may know."""
-    known, entries = agenda_items.list_for_meeting(tx, meeting.id), [*_entries(tx, meeting)]
-    answers = meetings.list_attendance(tx, meeting.id)
-    there = [each for each in answers if each.here_at]
-    own = [each for each in entries if each.subject == meeting.short]
-    led = {each.by for each in own if each.kind in (MOVED, SPOKE, OVER) and each.by}
+    """Compile a meeting's complete, current minutes. Use `compile_visible_minutes` to show them to a caller."""
+    items, entries = agenda_items.list_for_meeting(tx, meeting.id), [*_entries(tx, meeting)]
+    attendees = meetings.list_attendance(tx, meeting.id)
+    present = [attendee for attendee in attendees if attendee.here_at]
+    meeting_entries = [entry for entry in entries if entry.subject == meeting.short]
+    acting_chairs = {entry.by for entry in meeting_entries if entry.kind in (MOVED, SPOKE, OVER) and entry.by}
     turn = turn_of(tx, meeting)
-    leaders = led or {each.participant for each in (turn.holders if turn else ())}
-    is_led = any(each.kind in (MOVED, OVER) and each.by for each in own)
-    # Where nobody took a topic, nobody knows which one ran: then it is "Anything else".
-    first = next(each.place for each in known if is_led or each.is_last)
-    members = next((_facts(each.body).get("members") for each in reversed(own) if each.kind == OVER), None)
+    chairs = acting_chairs or {assignee.participant for assignee in (turn.holders if turn else ())}
+    is_chaired = any(entry.kind in (MOVED, OVER) and entry.by for entry in meeting_entries)
+    # If nobody took up an item, the current one is unknown, so everything counts as any other business.
+    first_position = next(item.place for item in items if is_chaired or item.is_last)
+    members = next(
+        (_facts(entry.body).get("members") for entry in reversed(meeting_entries) if entry.kind == OVER), None
+    )
     return Minutes(
         meeting=meeting,
         group=people.get_group(tx, meeting.group_id).name,
-        topics=known,
-        is_led=is_led,
-        ended_at=meeting.ended_at if any(each.kind == OVER and each.by for each in own) else None,
-        happened=[*_happened(registry, tx, meeting, known, entries, first, there)],
-        there=there,
-        excused=_excused(tx, meeting, answers),
+        topics=items,
+        is_led=is_chaired,
+        ended_at=meeting.ended_at
+        if any(entry.kind == OVER and entry.by for entry in meeting_entries)
+        else None,
+        happened=[*_happened(registry, tx, meeting, items, entries, first_position, present)],
+        there=present,
+        excused=_excused(tx, meeting, attendees),
         members=members or memberships.count_members(tx, meeting.group_id),
-        facilitated=[each for each in there if each.participant in leaders],
+        facilitated=[attendee for attendee in present if attendee.participant in chairs],
     )
 
 
 def minutes_for(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Minutes:
-    """As the caller may read them. Only members read who was excused."""
+    """Compile the minutes as the caller may see them. Only members see who sent apologies."""
     minutes, is_member = read_minutes(ctx.registry, ctx.tx, meeting), ctx.membership_or_none is not None
     return replace(
         minutes,
-        topics=[agenda.as_known(ctx, each) for each in minutes.topics],
+        topics=[agenda.as_known(ctx, item) for item in minutes.topics],
         happened=[
-            each for each in minutes.happened if not each.about or visibility.shows_id(ctx, each.about)
+            line for line in minutes.happened if not line.about or visibility.shows_id(ctx, line.about)
         ],
         excused=minutes.excused if is_member else (),
         approved=approval.read(ctx.tx, meeting, is_member=is_member),
@@ -73,21 +79,21 @@ def minutes_for(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Minutes:
 
 def _entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
     after, before = meeting.began_seq, (meeting.ended_seq or _NEVER) + 1
-    while some := audit.between(tx, meeting.group_id, after, before, AT_ONCE):
-        yield from some
-        after = some[-1].seq
+    while batch := audit.between(tx, meeting.group_id, after, before, AT_ONCE):
+        yield from batch
+        after = batch[-1].seq
 
 
 def _excused(tx: UnitOfWork, meeting: Meeting, answers: Sequence[Attendance]) -> list[str]:
-    """Who said that they cannot come, or are away, and did not come."""
+    """List the names of those who sent apologies or were away, and did not attend."""
     away = (
-        memberships.find_member(tx, each)
-        for each in memberships.away_now(tx, meeting.group_id, meeting.starts_at)
+        memberships.find_member(tx, membership_id)
+        for membership_id in memberships.away_now(tx, meeting.group_id, meeting.starts_at)
     )
-    names = {each.number: each.name for each in away if each}
-    names |= {each.participant: each.name for each in answers if each.answer == Answer.CANNOT}
-    there = {each.participant for each in answers if each.here_at}
-    return sorted((name for number, name in names.items() if number not in there), key=str.casefold)
+    names = {member.number: member.name for member in away if member}
+    names |= {attendee.participant: attendee.name for attendee in answers if attendee.answer == Answer.CANNOT}
+    present = {attendee.participant for attendee in answers if attendee.here_at}
+    return sorted((name for number, name in names.items() if number not in present), key=str.casefold)
 
 
 def _happened(
@@ -99,16 +105,22 @@ def _happened(
     running: int,
     there: Sequence[Attendance],
 ) -> Iterator[Happened]:
-    """Each thing stands below the topic that it is about, else below the one that ran when it first came up. What
-    others did in that hour stands below none. Who voted is never told."""
-    tells = {
-        kind: tell for by_kind in registry.get_hooks(hooks.minutes_lines) for kind, tell in by_kind.items()
+    """Yield the lines of the minutes, each assigned to an agenda item.
+
+    A line belongs to the item about its entity, or else to the item under discussion when the entity first
+    came up. What absent members did meanwhile belongs to no item. Voters are never named.
+    """
+    line_makers = {
+        kind: make_line
+        for by_kind in registry.get_hooks(hooks.minutes_lines)
+        for kind, make_line in by_kind.items()
     }
-    places = {short: each.place for each in known for short in each.about.split() if each.taken_at}
-    present = {each.participant for each in there}
-    spoken = iter(
+    positions = {short_id: item.place for item in known for short_id in item.about.split() if item.taken_at}
+    present = {attendee.participant for attendee in there}
+    speeches = iter(
         sorted(
-            (each for each in speakers.of_meeting(tx, meeting.id) if each.turn), key=lambda each: each.turn
+            (speech for speech in speakers.of_meeting(tx, meeting.id) if speech.turn),
+            key=lambda speech: speech.turn,
         )
     )
     notes = {note.seq: (note, text) for note, text in _notes(tx, meeting)}
@@ -116,24 +128,24 @@ def _happened(
         if entry.kind == MOVED and entry.subject == meeting.short:
             running = _facts(entry.body)["topic"]
         elif entry.kind == SPOKE and entry.subject == meeting.short:
-            if (speech := next(spoken, None)) and speech.is_order:
+            if (speech := next(speeches, None)) and speech.is_order:
                 yield Happened(running, views.point_of_order(speech.name))
         elif entry.seq in notes:
             yield Happened(_facts(entry.body).get("topic", running), notes.pop(entry.seq)[1])
-        elif entry.kind in tells:
+        elif entry.kind in line_makers:
             name = audit.name_of(tx, meeting.group_id, entry.by or 0) or ""
-            line = tells[entry.kind](tx, meeting.group_id, entry.subject, name)
+            line = line_makers[entry.kind](tx, meeting.group_id, entry.subject, name)
             if line is None:
                 continue
             if entry.by in present or not present:
-                places.setdefault(line.about, running)
-            yield Happened(places.get(line.about, views.ELSEWHERE), line.text, line.about, line.result)
+                positions.setdefault(line.about, running)
+            yield Happened(positions.get(line.about, views.ELSEWHERE), line.text, line.about, line.result)
     for note, text in notes.values():
         yield Happened(_facts(note.body).get("topic", running), text)
 
 
 def _notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
-    """Each with its line in the minutes. Those after the end are corrections."""
+    """Yield each note with its line in the minutes. Notes added after adjournment are corrections."""
     struck = struck_notes(tx, meeting)
     for number, note in enumerate(notes_of(tx, meeting), 1):
         if note.seq in struck:
@@ -143,20 +155,22 @@ def _notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyT
 
 
 def notes_of(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
-    """In their order: people know them by their number in it."""
+    """List a meeting's notes in order, including struck ones. Users refer to a note by its position."""
     return agenda_items.notes(tx, meeting.group_id, meeting.short, NOTED)
 
 
 def struck_notes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
-    """Who struck a note and why, by the entry of the note."""
+    """Map the audit sequence number of each struck note to the entry that says who struck it and why."""
     struck, restored = (
         {
-            _facts(each.body)["note"]: each
-            for each in agenda_items.notes(tx, meeting.group_id, meeting.short, kind)
+            _facts(entry.body)["note"]: entry
+            for entry in agenda_items.notes(tx, meeting.group_id, meeting.short, kind)
         }
         for kind in (STRUCK, RESTORED)
     )
-    return {seq: each for seq, each in struck.items() if seq not in restored or restored[seq].seq < each.seq}
+    return {
+        seq: entry for seq, entry in struck.items() if seq not in restored or restored[seq].seq < entry.seq
+    }
 
 
 def _facts(body: str) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""People write into the minutes: notes while it runs, and corrections until the minutes are approved."""
+"""Adding and striking notes in the minutes, until these are approved."""
 
 from __future__ import annotations
 
@@ -22,19 +22,19 @@ from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.session import UnitOfWork
 
 MOST_OFFERED: Final = 25
-"""Notes in a menu, the newest ones."""
+"""The number of most recent notes that the menu offers."""
 
 
 def note(ctx: CommandContext[UnitOfWork], command: Note) -> Reply:
-    """After the end it is a correction, until the minutes are approved."""
+    """Add a note to the minutes, optionally replacing another. After adjournment it is a correction."""
     meeting = command.meeting
     may_note(ctx, meeting)
     facts = {}
     if command.topic:
         taken = [
-            each.place
-            for each in agenda_items.list_for_meeting(ctx.tx, meeting.id)
-            if each.taken_at is not None
+            item.place
+            for item in agenda_items.list_for_meeting(ctx.tx, meeting.id)
+            if item.taken_at is not None
         ]
         if command.topic not in taken:
             raise CommandError(Text("The meeting has not come to topic {n}.", n=command.topic))
@@ -47,16 +47,19 @@ def note(ctx: CommandContext[UnitOfWork], command: Note) -> Reply:
     struck = strike(ctx, Strike(meeting=meeting, note=command.replaces)).blocks if command.replaces else ()
     audit.log_event(ctx, NOTED, meeting, facts, text=command.text)
     meetings.refresh_card(ctx.tx, meeting)
-    leading = (
+    controls = (
         render_chair_controls(ctx, meeting)
         if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting)
         else ()
     )
-    return Reply((*views.noted(meeting, number, command.text), *struck, *leading))
+    return Reply((*views.noted(meeting, number, command.text), *struck, *controls))
 
 
 def strike(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
-    """The minutes say who struck it, and why. The record keeps its words."""
+    """Strike a note from the minutes, or restore it.
+
+    The minutes say who struck it and why. The audit log keeps its text.
+    """
     tx, meeting = ctx.tx, command.meeting
     may_note(ctx, meeting)
     notes = notes_of(tx, meeting)
@@ -67,33 +70,33 @@ def strike(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
         raise invalid_argument(
             "note", Text("Which note do you mean? Write its number, from 1 to {n}.", n=len(notes))
         )
-    noted = notes[number - 1]
-    struck = struck_notes(tx, meeting).get(noted.seq)
-    if not is_chair(ctx, meeting) and (struck or noted).by != ctx.membership.number:
+    target = notes[number - 1]
+    struck = struck_notes(tx, meeting).get(target.seq)
+    if not is_chair(ctx, meeting) and (struck or target).by != ctx.membership.number:
         raise permission_denied(Text("Only who wrote a note or a facilitator can strike it."))
     if (struck is not None) is not command.back:
         raise CommandError(Text("This was done already."))
     audit.log_event(
-        ctx, RESTORED if command.back else STRUCK, meeting, {"note": noted.seq}, text=command.reason
+        ctx, RESTORED if command.back else STRUCK, meeting, {"note": target.seq}, text=command.reason
     )
     meetings.refresh_card(tx, meeting)
     if command.back:
-        return Reply.of(views.note(number, noted, is_correction=False))
-    return Reply(views.was_struck(meeting, number, noted, can_undo=not ctx.is_undo))
+        return Reply.of(views.note(number, target, is_correction=False))
+    return Reply(views.was_struck(meeting, number, target, can_undo=not ctx.is_undo))
 
 
 def to_strike(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> dict[int, agenda_items.MinuteNote]:
-    """The notes that the caller can strike, by their numbers."""
-    struck, strikes_all = struck_notes(ctx.tx, meeting), is_chair(ctx, meeting)
+    """Return the notes that the caller may strike, by note number."""
+    struck, can_strike_any = struck_notes(ctx.tx, meeting), is_chair(ctx, meeting)
     return {
         number: note
         for number, note in enumerate(notes_of(ctx.tx, meeting), 1)
-        if note.seq not in struck and (strikes_all or note.by == ctx.membership.number)
+        if note.seq not in struck and (can_strike_any or note.by == ctx.membership.number)
     }
 
 
 def strike_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """With a menu of the notes."""
+    """Replace the note number field by a menu of the notes that the caller may strike."""
     if "meeting" not in known:
         return form
     notes = [*to_strike(ctx, known["meeting"]).items()][-MOST_OFFERED:]

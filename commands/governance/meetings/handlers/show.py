@@ -1,4 +1,4 @@
-"""Shows a meeting: its agenda, what happens now, or its minutes. And finds those that people mean."""
+"""Handlers that show a meeting or list meetings."""
 
 from __future__ import annotations
 
@@ -28,24 +28,26 @@ from storage.session import UnitOfWork
 ON_PAGE = 20
 LAST_NOTES = 5
 TITLE = Text("Meeting")
-"""Of the window on Slack. Who leads a meeting reads the channel beside it, so they get a message."""
+"""The title of the modal on Slack. The chair gets a message instead, so as to see the channel beside it."""
 
 
 def next_one(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """What `/meet` alone shows: the meeting that runs or comes next."""
-    ahead = (
+    """Show the current or next meeting for `/meet` without arguments, or return None if there is none."""
+    upcoming = (
         meetings.list_upcoming(ctx.tx, ctx.group.id, 1) if ctx.group_or_none and not ctx.is_outside else []
     )
-    return show(ctx, Show(meeting=ahead[0])) if ahead else None
+    return show(ctx, Show(meeting=upcoming[0])) if upcoming else None
 
 
 def latest(ctx: CommandContext[UnitOfWork], command: Latest) -> Reply:
+    """Show the minutes of the most recent meeting."""
     for meeting in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.begins):
         return show(ctx, Show(meeting=meeting))
     raise CommandError(Text("There are no minutes yet. They come when a meeting ends."))
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    """Show a meeting's agenda, current state, minutes or cancellation, depending on its status."""
     reply = _shown(ctx, command)
     is_its_page = ctx.is_page and command.part is not Part.TEXT
     return replace(reply, entry=web_pages.entry(ctx, command.meeting)) if is_its_page else reply
@@ -58,65 +60,68 @@ def _shown(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
         minutes = minutes_for(ctx, meeting)
         if command.part is Part.TEXT:
             return Reply((Quote(minutes.text(), copied=True),), window=TITLE)
-        own: Sequence[Button] = ()
+        edit_buttons: Sequence[Button] = ()
         if is_member and meeting.approved_at is None:
-            was_there = any(each.participant == ctx.membership.number for each in minutes.there)
-            own = minutes_text.changes(meeting, was_there=was_there, strikes=bool(to_strike(ctx, meeting)))
+            was_present = any(attendee.participant == ctx.membership.number for attendee in minutes.there)
+            edit_buttons = minutes_text.changes(
+                meeting, was_there=was_present, strikes=bool(to_strike(ctx, meeting))
+            )
         if ctx.is_page:
-            return Reply(web_pages.of_minutes(ctx, minutes, own))
-        return Reply(minutes.page(is_member=is_member, own=own), window=TITLE)
+            return Reply(web_pages.of_minutes(ctx, minutes, edit_buttons))
+        return Reply(minutes.page(is_member=is_member, own=edit_buttons), window=TITLE)
     if meeting.state == MeetingStatus.CANCELLED:
         again = (cards.plan_again(meeting),) if changes(ctx, meeting) else ()
         reason = agenda_items.why_changed(tx, meeting)
-        shown = cards.cancelled_card(meeting, group.name, reason, *again, cards.all_meetings(meeting))
-        return Reply(shown, window=TITLE)
+        blocks = cards.cancelled_card(meeting, group.name, reason, *again, cards.all_meetings(meeting))
+        return Reply(blocks, window=TITLE)
     if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting):
         return Reply((*render_chair_controls(ctx, meeting), *_latest_notes(ctx, meeting)))
     if meeting.state == MeetingStatus.RUNNING:
-        runs = read_running(tx, group, meeting)
-        known = [agenda.as_known(ctx, each) for each in runs.topics]
-        runs = replace(runs, topics=known, topic=agenda.as_known(ctx, runs.topic))
-        return Reply((*runs.details(is_member=is_member), *_latest_notes(ctx, meeting)), window=TITLE)
-    points = agenda.list_agenda_items(ctx.registry, tx, group, meeting, ctx.now)
-    points = [replace(each, words=agenda.words_for(ctx, each)) for each in points]
-    may_change, own_number = changes(ctx, meeting), ctx.membership.number if is_member else None
-    removes = any(each.topic and (may_change or each.topic.raised_by == own_number) for each in points)
-    shown = make_agenda_view(tx, group, meeting, points).details(
-        is_member=is_member, changes=may_change, removes=removes
+        session = read_running(tx, group, meeting)
+        items = [agenda.as_known(ctx, item) for item in session.topics]
+        session = replace(session, topics=items, topic=agenda.as_known(ctx, session.topic))
+        return Reply((*session.details(is_member=is_member), *_latest_notes(ctx, meeting)), window=TITLE)
+    entries = agenda.list_agenda_items(ctx.registry, tx, group, meeting, ctx.now)
+    entries = [replace(entry, words=agenda.words_for(ctx, entry)) for entry in entries]
+    can_manage, own_number = changes(ctx, meeting), ctx.membership.number if is_member else None
+    can_remove = any(entry.topic and (can_manage or entry.topic.raised_by == own_number) for entry in entries)
+    blocks = make_agenda_view(tx, group, meeting, entries).details(
+        is_member=is_member, changes=can_manage, removes=can_remove
     )
-    return Reply(shown, window=TITLE)
+    return Reply(blocks, window=TITLE)
 
 
 def _latest_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
-    """Show members the last notes, which can be corrected while everybody is there."""
+    """Show members the latest notes, so that these can be corrected while everyone is present."""
     if ctx.membership_or_none is None:
         return ()
     struck = struck_notes(ctx.tx, meeting)
-    notes = [(n, each) for n, each in enumerate(notes_of(ctx.tx, meeting), 1) if each.seq not in struck]
-    said = [Text("{n}. {topic}", n=n, topic=each.text[:TOPIC]) for n, each in notes[-LAST_NOTES:]]
-    if not said:
+    notes = [(n, note) for n, note in enumerate(notes_of(ctx.tx, meeting), 1) if note.seq not in struck]
+    lines = [Text("{n}. {topic}", n=n, topic=note.text[:TOPIC]) for n, note in notes[-LAST_NOTES:]]
+    if not lines:
         return ()
     strike = cards.button(meeting, Text("Strike note"), "meeting strike")
-    shown = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *said))
-    return (shown, ButtonRow((strike,))) if to_strike(ctx, meeting) else (shown,)
+    paragraph = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *lines))
+    return (paragraph, ButtonRow((strike,))) if to_strike(ctx, meeting) else (paragraph,)
 
 
 def list_meetings(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    tx, group, skip = ctx.tx, ctx.group, (command.page - 1) * ON_PAGE
-    ahead = meetings.list_upcoming(tx, group.id, ON_PAGE) if command.page == 1 else []
-    ahead = [each for each in ahead if each.planned_at >= ctx.begins]
-    over = meetings.list_past(tx, group.id, ON_PAGE + 1, skip, ctx.begins)
-    cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, skip, ctx.begins)
-    following = None
-    if max(len(over), len(cancelled)) > ON_PAGE:
-        following = make_next_page_button(Text("Earlier meetings"), List.path, group.id, command.page)
+    """Show a page of the group's upcoming, past and cancelled meetings."""
+    tx, group, offset = ctx.tx, ctx.group, (command.page - 1) * ON_PAGE
+    upcoming = meetings.list_upcoming(tx, group.id, ON_PAGE) if command.page == 1 else []
+    upcoming = [meeting for meeting in upcoming if meeting.planned_at >= ctx.begins]
+    past = meetings.list_past(tx, group.id, ON_PAGE + 1, offset, ctx.begins)
+    cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, offset, ctx.begins)
+    next_page = None
+    if max(len(past), len(cancelled)) > ON_PAGE:
+        next_page = make_next_page_button(Text("Earlier meetings"), List.path, group.id, command.page)
     return Reply(
         cards.listed(
             group,
-            ahead,
-            over[:ON_PAGE],
+            upcoming,
+            past[:ON_PAGE],
             cancelled[:ON_PAGE],
             on_page=partial(web_pages.entry, ctx) if ctx.is_page else None,
-            following=following,
+            following=next_page,
         )
     )

@@ -1,4 +1,4 @@
-"""People want to speak, and who leads the meeting lets one after the other begin."""
+"""The speaker queue: requests to speak, points of order and giving the floor."""
 
 from __future__ import annotations
 
@@ -23,14 +23,16 @@ from storage.meetings.speakers import Speech, SpeechRow
 from storage.session import UnitOfWork
 
 DONE = Text("This was done already.")
-"""To the second of two who press the same at once."""
+"""The reply to the second of two people who click the same button at once."""
 
 
 def speak(ctx: CommandContext[UnitOfWork], command: Speak) -> Reply:
+    """Add the caller or a named person to the speaker queue. Clicking the button again leaves it."""
     return _ask(ctx, command.meeting, command.who, "", is_order=False)
 
 
 def point_of_order(ctx: CommandContext[UnitOfWork], command: PointOfOrder) -> Reply:
+    """Raise a point of order, which goes to the front of the speaker queue."""
     return _ask(ctx, command.meeting, None, command.text, is_order=True)
 
 
@@ -42,76 +44,92 @@ def _ask(
     *,
     is_order: bool,
 ) -> Reply:
-    """Pressed again, it takes it back. Typed again, they keep their place. Who asks to speak is there."""
+    """Add a person to the queue and mark them as present.
+
+    A second click withdraws the request. Typing the command again keeps their position.
+    """
     tx, meeting, about = ctx.tx, get_current_meeting(ctx, named), about[:TOPIC]
-    number, name = who_is_meant(ctx, meeting, who)
-    running = read_running(tx, ctx.group, meeting)
-    own = _waiting(running, number, is_order=is_order)
-    pressed_again = own is not None and not name and ctx.request.source is RequestSource.PRESS
-    if ctx.is_undo or pressed_again:
-        if own is not None:
-            tx.delete(tx.get_one(SpeechRow, own.id))
+    participant, name = who_is_meant(ctx, meeting, who)
+    session = read_running(tx, ctx.group, meeting)
+    queued = _waiting(session, participant, is_order=is_order)
+    clicked_again = queued is not None and not name and ctx.request.source is RequestSource.PRESS
+    if ctx.is_undo or clicked_again:
+        if queued is not None:
+            tx.delete(tx.get_one(SpeechRow, queued.id))
             _name_next(ctx, meeting)
         return Reply(views.takes_back(name))
-    if own is None:
-        topic = running.topic.place
+    if queued is None:
+        position = session.topic.place
         tx.add(
-            SpeechRow(meeting_id=meeting.id, topic=topic, participant=number, is_order=is_order, about=about)
+            SpeechRow(
+                meeting_id=meeting.id, topic=position, participant=participant, is_order=is_order, about=about
+            )
         )
-        attend(ctx, meeting, number)
+        attend(ctx, meeting, participant)
     elif about:
-        tx.get_one(SpeechRow, own.id).about = about
-    running = _name_next(ctx, meeting)
-    speech = _waiting(running, number, is_order=is_order)
+        tx.get_one(SpeechRow, queued.id).about = about
+    session = _name_next(ctx, meeting)
+    speech = _waiting(session, participant, is_order=is_order)
     assert speech is not None, "it was just written"
     return Reply(
         views.wants_to_speak(
             meeting,
             speech,
             name,
-            is_next=running.floor.waiting[0] is speech,
+            is_next=session.floor.waiting[0] is speech,
             is_public=ctx.group.public_from is not None,
-            waited=own is not None,
+            waited=queued is not None,
         )
     )
 
 
 def _waiting(running: Running, number: int, *, is_order: bool) -> Speech | None:
-    """Somebody who waits can raise a point of order, too."""
-    own = (each for each in running.floor.waiting if (each.participant, each.is_order) == (number, is_order))
-    return next(own, None)
+    """Find a participant's queued request of one kind. They can have a point of order as well."""
+    matches = (
+        speech
+        for speech in running.floor.waiting
+        if (speech.participant, speech.is_order) == (number, is_order)
+    )
+    return next(matches, None)
 
 
 def _name_next(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Running:
-    """From now on nobody overtakes the next one, except for a point of order."""
-    running = read_running(ctx.tx, ctx.group, meeting)
-    first = next((each for each in running.floor.waiting if not each.is_order), None)
+    """Mark the next speaker, whom only a point of order can overtake from now on."""
+    session = read_running(ctx.tx, ctx.group, meeting)
+    first = next((speech for speech in session.floor.waiting if not speech.is_order), None)
     if first is not None and not first.is_next:
         ctx.tx.get_one(SpeechRow, first.id).is_next = True
     meetings.refresh_card(ctx.tx, meeting)
-    return running
+    return session
 
 
 def next_speaker(ctx: CommandContext[UnitOfWork], command: Next) -> Reply:
-    """Whoever is called by name speaks at once, such as for a direct reply. The others keep their places."""
+    """Give the floor to the next speaker, or to a named person, such as for a direct reply.
+
+    Everyone else keeps their position in the queue.
+    """
     tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
-    running = read_running(tx, ctx.group, meeting)
-    floor, turn = running.floor, running.floor.turns + 1
+    session = read_running(tx, ctx.group, meeting)
+    floor, speaking_order = session.floor, session.floor.turns + 1
     if command.after not in (-1, floor.turns):
         return Reply((Paragraph(DONE), *render_chair_controls(ctx, meeting)))
     if not command.who and not floor.waiting:
-        return Reply(render_chair_controls(ctx, meeting))  # It says so.
-    number = who_is_meant(ctx, meeting, command.who)[0] if command.who else floor.waiting[0].participant
-    asked = next((each for each in floor.waiting if each.participant == number), None)
-    if asked is not None:
-        row = tx.get_one(SpeechRow, asked.id)
-        row.turn, row.is_next = turn, False
-    elif floor.speaks is not None and floor.speaks.participant == number:
-        return Reply(render_chair_controls(ctx, meeting))  # It says that they speak.
+        return Reply(render_chair_controls(ctx, meeting))  # The controls say that the queue is empty.
+    participant = who_is_meant(ctx, meeting, command.who)[0] if command.who else floor.waiting[0].participant
+    queued = next((speech for speech in floor.waiting if speech.participant == participant), None)
+    if queued is not None:
+        row = tx.get_one(SpeechRow, queued.id)
+        row.turn, row.is_next = speaking_order, False
+    elif floor.speaks is not None and floor.speaks.participant == participant:
+        return Reply(render_chair_controls(ctx, meeting))  # The controls say that they have the floor.
     else:
-        tx.add(SpeechRow(meeting_id=meeting.id, topic=running.topic.place, participant=number, turn=turn))
-    attend(ctx, meeting, number)
+        tx.add(
+            SpeechRow(
+                meeting_id=meeting.id, topic=session.topic.place, participant=participant, turn=speaking_order
+            )
+        )
+    attend(ctx, meeting, participant)
     attend(ctx, meeting, ctx.membership.number)
-    audit.log_event(ctx, "meeting.spoke", meeting, members={"participant": number})
+    audit.log_event(ctx, "meeting.spoke", meeting, members={"participant": participant})
     _name_next(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))

@@ -1,4 +1,4 @@
-"""Meetings on the web: their minutes as a page, and their lines in lists."""
+"""Meetings on the web: list items, the minutes page and form hints."""
 
 from __future__ import annotations
 
@@ -22,37 +22,40 @@ from storage.session import UnitOfWork
 
 
 def entry(ctx: CommandContext[UnitOfWork], meeting: Meeting, *, in_full: bool = False) -> ListItem:
-    """One that is over stands for its minutes. `in_full`: with what came of it, which long lists cannot afford."""
-    listed = replace(cards.entry(meeting, ctx.group.name), on=meeting.starts_at, kind=Text("Meeting"))
+    """Render a meeting as a list item for a page. An adjourned meeting is listed as its minutes.
+
+    `with_results` adds attendance and results, which takes too long to compile for long lists.
+    """
+    item = replace(cards.entry(meeting, ctx.group.name), on=meeting.starts_at, kind=Text("Meeting"))
     if meeting.state != MeetingStatus.ENDED:
-        return listed
+        return item
     day = day_and_year(meeting.starts_at.astimezone(get_timezone(ctx.group.zone)), ctx.locale.language)
     title = Text("Minutes of {day}", day=day)
     if meeting.about:
         title = Text("{about}: minutes of {day}", about=meeting.about, day=day)
     approved = Text("Approved.") if meeting.approved_at else Text("Not approved yet.")
-    return replace(listed, title=title, text=minutes_for(ctx, meeting).in_short() if in_full else approved)
+    return replace(item, title=title, text=minutes_for(ctx, meeting).in_short() if in_full else approved)
 
 
 def of_minutes(ctx: CommandContext[UnitOfWork], minutes: Minutes, own: Sequence[Button]) -> tuple[Block, ...]:
-    """What was decided and what is to do, each topic, and who was there. `own`: what this reader can change."""
-    shown = minutes.page(is_member=ctx.membership_or_none is not None, own=own)
+    """Render the minutes as a page with headings for results, agenda items and attendance."""
+    blocks = minutes.page(is_member=ctx.membership_or_none is not None, own=own)
     if minutes.is_empty:
-        return shown
-    *_, buttons, approved = shown
-    _, *parts, people = minutes.parts()
+        return blocks
+    *_, buttons, approved = blocks
+    _, *parts, attendance = minutes.parts()
     return (
         Heading(entry(ctx, minutes.meeting).title),
         approved,
         *(block for part in parts for block in _section(part)),
         Heading(Text("Who was there")),
-        Paragraph(people),
+        Paragraph(attendance),
         buttons,
     )
 
 
 def _section(part: LazyText) -> Iterator[Block]:
-    """Approved minutes are kept as text, in which a first line in bold is a title."""
+    """Render a part of the minutes. They are stored as text, in which a bold first line is a heading."""
     first, *others = split_lines(part)
     if not any(isinstance(arg, Bold) for arg in first.args.values()):
         yield Paragraph(part)
@@ -63,7 +66,7 @@ def _section(part: LazyText) -> Iterator[Block]:
 
 
 def form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """For a new one. On the web it names the clock, and how many are told."""
+    """Add the time zone and the number of invitees to the scheduling form, on the web only."""
     if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:
         return window
     submit = Plural(
@@ -73,10 +76,10 @@ def form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form
 
 
 def with_clock(ctx: CommandContext[UnitOfWork], window: Form) -> Form:
-    """On the web, the field for the time names its clock."""
+    """Name the caller's time zone in the hint of the time field, on the web only."""
 
-    def named(field: FormField) -> FormField:
-        is_asked = field.name == "when" and ctx.tx.capabilities.get(ctx.request.channel).has_pages
-        return replace(field, hint=on_the_clock(field.hint, ctx.locale.zone)) if is_asked else field
+    def add_hint(field: FormField) -> FormField:
+        needs_hint = field.name == "when" and ctx.tx.capabilities.get(ctx.request.channel).has_pages
+        return replace(field, hint=on_the_clock(field.hint, ctx.locale.zone)) if needs_hint else field
 
-    return window.map_fields(named)
+    return window.map_fields(add_hint)

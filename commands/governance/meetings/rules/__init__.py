@@ -1,0 +1,1 @@
+"""Pure rules for the timing of meetings and the order of speakers."""

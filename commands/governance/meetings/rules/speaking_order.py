@@ -1,6 +1,9 @@
-"""Who speaks next, and why. Of those who wait it is first who has not spoken in this meeting, then whose stakeholder
-group has spoken least often, then who asked first. Who was named as the next one is not overtaken,
-except by a point of order."""
+"""The order of the speaker queue.
+
+In the fair order, those who have not yet spoken in the meeting come first, then those whose stakeholder
+group has spoken least often, then those who asked first. Only a point of order overtakes someone who has
+been announced as the next speaker.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from storage.meetings.speakers import Speech
 
 
 class Reason(Enum):
-    """Why somebody is next, though others wait."""
+    """Why a speaker is next although others are waiting."""
 
     ORDER = "they raise a point of order"
     FIRST = "they asked first"
@@ -26,48 +29,56 @@ class Reason(Enum):
 
 @frozen
 class Floor:
-    """Who speaks, and who waits, the next one first."""
+    """The current speaker, and those who are waiting in speaking order."""
 
     speaks: Speech | None
-    """The last who began, at this topic."""
+    """The last person who was given the floor on the current agenda item."""
     waiting: Sequence[Speech]
     reason: Reason | None
-    """Why the first of them is next. None: nobody else waits."""
+    """Why the first in the queue is next. None if fewer than two are waiting."""
     turns: int
-    """How often somebody began to speak in this meeting."""
+    """How often the floor has been given in this meeting."""
 
 
 def floor_of(speeches: Sequence[Speech], order: SpeakerOrder, topic: int) -> Floor:
-    """`speeches`: all of a meeting, in the order in which people asked. `topic`: the place of the one that runs."""
-    spoke = [each for each in speeches if each.turn]
-    heard = Counter(_marks(spoke))
+    """Order the pending requests to speak.
 
-    def place(each: Speech) -> tuple[bool, int]:
-        """The smaller, the earlier. Who comes before them in the list counts as if they had spoken."""
-        return heard[each.participant] > 0, heard[each.stakeholder]
+    Args:
+        speeches: All speeches and requests of the meeting, in the order in which they were requested.
+        order: The group's setting for the order of speakers.
+        item_position: The position of the current agenda item.
+    """
+    delivered = [speech for speech in speeches if speech.turn]
+    heard = Counter(_marks(delivered))
 
-    def is_before(each: Speech) -> tuple[object, ...]:
-        fair = place(each) if order is SpeakerOrder.FAIR else ()
-        return (False, each.id) if each.is_order else (True, not each.is_next, *fair, each.id)
+    def priority(speech: Speech) -> tuple[bool, int]:
+        """Return the priority, lowest first. Those ahead in the queue count as having spoken."""
+        return heard[speech.participant] > 0, heard[speech.stakeholder]
 
-    left, waiting = [each for each in speeches if not each.turn], list[Speech]()
-    reason = _reason(min(left, key=is_before), left[0], place) if len(left) > 1 else None
-    while left:
-        waiting.append(min(left, key=is_before))
-        left.remove(waiting[-1])
+    def sort_key(speech: Speech) -> tuple[object, ...]:
+        fair = priority(speech) if order is SpeakerOrder.FAIR else ()
+        return (False, speech.id) if speech.is_order else (True, not speech.is_next, *fair, speech.id)
+
+    pending, waiting = [speech for speech in speeches if not speech.turn], list[Speech]()
+    reason = _reason(min(pending, key=sort_key), pending[0], priority) if len(pending) > 1 else None
+    while pending:
+        waiting.append(min(pending, key=sort_key))
+        pending.remove(waiting[-1])
         heard.update(_marks(waiting[-1:]))
-    last = max(spoke, key=lambda each: each.turn, default=None)
-    speaks = last if last is not None and last.topic == topic else None
-    return Floor(speaks, waiting, reason, last.turn if last else 0)
+    last = max(delivered, key=lambda speech: speech.turn, default=None)
+    current = last if last is not None and last.topic == topic else None
+    return Floor(current, waiting, reason, last.turn if last else 0)
 
 
 def _marks(speeches: Sequence[Speech]) -> list[int | str]:
-    """Each participant, and each stakeholder group: the empty one is that of people without any."""
-    return [mark for each in speeches if not each.is_order for mark in (each.participant, each.stakeholder)]
+    """List the participant and stakeholder group of each speech. "" stands for no stakeholder group."""
+    return [
+        key for speech in speeches if not speech.is_order for key in (speech.participant, speech.stakeholder)
+    ]
 
 
 def _reason(first: Speech, asked_first: Speech, place: Callable[[Speech], tuple[bool, int]]) -> Reason:
-    """What to say to the one who asked first."""
+    """Return the reason to give to the person who asked first."""
     own, other = place(first), place(asked_first)
     if first.is_order:
         return Reason.ORDER

@@ -1,4 +1,4 @@
-"""When a meeting goes on by itself."""
+"""The times at which a meeting advances automatically."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ from bot.dates.recurrence import Recurrence, find_next_occurrence
 from storage.meetings.meetings import Meeting, MeetingStatus
 
 AHEAD: Final = timedelta(days=7)
-"""So long before it begins, the channel has its agenda."""
+"""How long before the start the card with the agenda is posted."""
 SOON: Final = timedelta(minutes=10)
-"""So long before it begins, its card comes down with the link."""
+"""How long before the start the card is reposted with the link."""
 GRACE: Final = timedelta(minutes=30)
-"""So long after its planned end it is over, if nobody ended it."""
+"""How long after its planned end a meeting is adjourned automatically."""
 OBJECTING: Final = timedelta(days=14)
-"""So long its minutes can be corrected, unless the next meeting begins earlier."""
+"""How long the minutes can be corrected, unless the next meeting begins earlier."""
 
 
 def next_time(meeting: Meeting, zone: str, after: datetime) -> datetime | None:
-    """When the next one of its series begins. None: it does not come again."""
+    """Return when the next meeting of the series starts, or None if the meeting does not recur."""
     if not meeting.rhythm:
         return None
     return find_next_occurrence(
@@ -35,7 +35,7 @@ def find_automatic_end(meeting: Meeting) -> datetime | None:
 
 
 def next_step(meeting: Meeting) -> datetime | None:
-    """When something happens to it, whatever people do. None: never again."""
+    """Return when the meeting is next announced, begun, adjourned or approved, or None if never."""
     match meeting.state:
         case MeetingStatus.PLANNED:
             return meeting.starts_at if meeting.is_posted else meeting.starts_at - AHEAD

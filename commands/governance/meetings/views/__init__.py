@@ -1,0 +1,1 @@
+"""Rendering of meetings before, during and after they take place."""

@@ -1,4 +1,4 @@
-"""What a meeting looks like while it runs: to everybody, and to who facilitates."""
+"""Rendering of a meeting in progress, for participants and for the chair."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ from storage.meetings.meetings import Meeting
 from storage.meetings.speakers import Speech
 
 MOST_PICKED: Final = 24
-"""Topics in a menu. One entry more ends the meeting."""
+"""Agenda items that the menu offers. One more option adjourns the meeting."""
 NAMED: Final = 2
-"""Of those who speak later, so many are named on the card."""
+"""The number of later speakers who are named on the card."""
 _SHORT: Final = 60
-"""Characters of a topic in a menu."""
+"""Characters of an agenda item in a menu."""
 
 
 @frozen(kw_only=True)
 class Running:
-    """A meeting that runs, at a topic."""
+    """The current state of a meeting in progress."""
 
     meeting: Meeting
     group: str
@@ -48,23 +48,23 @@ class Running:
         return self.topics.index(topic) + 1
 
     def _small(self) -> Footnote:
-        small = Text("Topic {number} of {all}.", number=self._number(self.topic), all=len(self.topics))
+        text = Text("Topic {number} of {all}.", number=self._number(self.topic), all=len(self.topics))
         if self.here:
-            here = Plural("{n} is here.", "{n} are here.", n=self.here)
-            small = Text("{topic} {here}", topic=small, here=here)
-        return Footnote(small, self.meeting.short)
+            attendance = Plural("{n} is here.", "{n} are here.", n=self.here)
+            text = Text("{topic} {here}", topic=text, here=attendance)
+        return Footnote(text, self.meeting.short)
 
-    # For everybody
+    # For all participants
 
     def card(self) -> tuple[Block, ...]:
-        """The meeting comes first: a topic alone would look like a poll."""
+        """Render the channel card. It is headed by the meeting, since an item alone would look like a poll."""
         heading = Heading(cards.title(self.meeting, self.group))
-        now = StatusLine(Text("Now:"), self._heading().text, Tone.OPEN)
+        status = StatusLine(Text("Now:"), self._heading().text, Tone.OPEN)
         buttons = ButtonRow((*self._own(), cards.details(self.meeting)))
-        return heading, now, *self._now(), *cards.where(self.meeting), buttons, self._small()
+        return heading, status, *self._now(), *cards.where(self.meeting), buttons, self._small()
 
     def details(self, *, is_member: bool) -> tuple[Block, ...]:
-        """Only members read where it is."""
+        """Render the current item and speakers, with the link and buttons for members or the agenda for others."""
         if not is_member:
             agenda = cards.numbered([*map(cards.topic, self.topics)], len(self.topics))
             return self._heading(), *self._now(), *agenda
@@ -74,24 +74,22 @@ class Running:
         return self._heading(), *self._now(), *self._where(), buttons, self._small()
 
     def _now(self) -> tuple[Block, ...]:
-        """Who speaks, and who does next."""
-        speaks, waiting = self.floor.speaks, [*map(_speaker, self.floor.waiting)]
-        if speaks is not None:
-            now = Text("{name} speaks.", name=_speaker(speaks))
+        current, waiting = self.floor.speaks, [*map(_speaker, self.floor.waiting)]
+        if current is not None:
+            lead = Text("{name} speaks.", name=_speaker(current))
         elif waiting:
-            now = Text("{name} is next.", name=waiting.pop(0))
+            lead = Text("{name} is next.", name=waiting.pop(0))
         else:
             return ()
         if not waiting:
-            return (Paragraph(Text("{now}", now=Bold(now))),)
+            return (Paragraph(Text("{now}", now=Bold(lead))),)
         others = len(waiting) - NAMED
         more = [Plural("{n} more", "{n} more", n=others)] if others > 0 else []
         return (
-            Paragraph(Text("{now} Then: {names}.", now=Bold(now), names=join_and(*waiting[:NAMED], *more))),
+            Paragraph(Text("{now} Then: {names}.", now=Bold(lead), names=join_and(*waiting[:NAMED], *more))),
         )
 
     def _own(self) -> tuple[blocks.Button, ...]:
-        """What everybody says of themselves."""
         speak = button(self.meeting, Text("I want to speak"), "meeting speak")
         return speak, cards.come(self.meeting, Text("I am here"), Answer.HERE)
 
@@ -100,24 +98,34 @@ class Running:
         return (Paragraph(with_label(Text("Where:"), link)),) if link else ()
 
     def _actions(self) -> Iterator[blocks.Button]:
-        if " " in self.topic.about:  # The late ones, which its title does not name.
+        # The item covers several overdue action items, which its title does not name.
+        if " " in self.topic.about:
             yield blocks.make_button(Text("Show actions"), "action list", self.meeting.group_id)
         yield button(self.meeting, Text("Add action"), "action add")
 
-    # For who facilitates
+    # For the chair
 
     def chair(self, *, on_web: bool) -> tuple[Block, ...]:
-        """`on_web`: there is no card beside it."""
+        """Render the chair's controls. On the web, where there is no card, add the participants' buttons."""
         meeting = self.meeting
         buttons = (
-            self._next_speaker(),  # Also if nobody waits yet: this message does not change by itself.
+            self._next_speaker(),  # Shown even if the queue is empty, since this message is not updated.
             button(meeting, Text("Decide"), "meeting decide"),
             *self._actions(),
             button(meeting, Text("Add note"), "meeting note"),
         )
-        own = (ButtonRow((*self._own(), cards.details(meeting))), self._small()) if on_web else ()
+        participant_blocks = (
+            (ButtonRow((*self._own(), cards.details(meeting))), self._small()) if on_web else ()
+        )
         speakers = Paragraph(join_lines(*self._speakers()))
-        return self._heading(), speakers, ButtonRow(buttons), self._next_topic(), *self._where(), *own
+        return (
+            self._heading(),
+            speakers,
+            ButtonRow(buttons),
+            self._next_topic(),
+            *self._where(),
+            *participant_blocks,
+        )
 
     def _next_speaker(self) -> blocks.Button:
         values = {"after": str(self.floor.turns)}
@@ -126,8 +134,11 @@ class Running:
         )
 
     def still_wait(self, topic: str) -> tuple[Block, ...]:
-        """The question before the list of speakers is emptied. `topic`: what was chosen, a number or the end."""
-        names = join_and(*(name_or_erased(each.name) for each in self.floor.waiting))
+        """Render the confirmation before a non-empty speaker queue is cleared.
+
+        `target` is the number of the chosen agenda item, or the keyword that adjourns.
+        """
+        names = join_and(*(name_or_erased(speech.name) for speech in self.floor.waiting))
         text = Plural(
             "{names} still waits to speak. Close this topic?",
             "{names} still wait to speak. Close this topic?",
@@ -138,35 +149,34 @@ class Running:
         return Paragraph(text), ButtonRow((self._next_speaker(), self._take(label, topic, anyway="yes")))
 
     def _speakers(self) -> Iterator[LazyText]:
-        floor = self.floor
-        if floor.speaks is not None:
-            yield Text("{name} speaks.", name=_speaker(floor.speaks))
-        if not floor.waiting:
+        queue = self.floor
+        if queue.speaks is not None:
+            yield Text("{name} speaks.", name=_speaker(queue.speaks))
+        if not queue.waiting:
             yield Text("{nobody}", nobody=Bold(Text("Nobody waits to speak.")))
             return
-        first = floor.waiting[0]
+        first = queue.waiting[0]
         named = Bold(Text("{name} is next.", name=_speaker(first)))
-        if floor.reason is None:
+        if queue.reason is None:
             yield Text("{next}", next=named)
         else:
-            yield Text("{next} {why}", next=named, why=_why(first, floor.reason))
+            yield Text("{next} {why}", next=named, why=_why(first, queue.reason))
         if first.about:
             yield Text("About: {text}", text=first.about)
 
     def _next_topic(self) -> Select:
-        """What was not taken yet, then the end. Each of them takes one press, also on a page."""
-        left = [each for each in self.topics if each.taken_at is None][:MOST_PICKED]
-        taken = [
+        """Make the menu of remaining items and adjournment. Each takes one click, on a page too."""
+        remaining = [item for item in self.topics if item.taken_at is None][:MOST_PICKED]
+        options = [
             self._take(
-                Text("{n}. {topic}", n=self._number(each), topic=_cut(name_of(each), each.text)),
-                str(self._number(each)),
+                Text("{n}. {topic}", n=self._number(item), topic=_cut(name_of(item), item.text)),
+                str(self._number(item)),
             )
-            for each in left
+            for item in remaining
         ]
-        return make_command_menu(Text("Next topic"), (*taken, self._take(Text("End meeting"), END)))
+        return make_command_menu(Text("Next topic"), (*options, self._take(Text("End meeting"), END)))
 
     def _take(self, label: LazyText, topic: str, **values: str) -> blocks.Button:
-        """`topic`: the number of the one to which it leads, or the end."""
         after = str(self.topic.place)
         return button(self.meeting, label, "meeting take", topic=topic, after=after, **values)
 
@@ -185,7 +195,7 @@ def _cut(name: LazyText, text: str) -> LazyText:
 
 
 def _why(first: Speech, reason: Reason) -> LazyText:
-    """For the facilitator to say aloud, behind the name of who is next."""
+    """Format why a speaker is next, for the chair to read aloud after their name."""
     group = first.stakeholder
     match reason:
         case Reason.ORDER:
@@ -204,39 +214,40 @@ def _why(first: Speech, reason: Reason) -> LazyText:
             return Text("People without a stakeholder group have spoken less often.")
 
 
-# What people read who press
+# Confirmations
 
 
 def wants_to_speak(
     meeting: Meeting, speech: Speech, name: str, *, is_next: bool, is_public: bool, waited: bool
 ) -> tuple[Block, ...]:
-    """`name` of somebody else, or empty. `waited`: they were on the list before."""
-    said = Text("You are on the list. The card shows who is next.")
+    """Render the confirmation of a request to speak. `name` is empty for the caller's own."""
+    status = Text("You are on the list. The card shows who is next.")
     if name:
-        said = Text("{name} is on the list.", name=name_or_erased(name))
+        status = Text("{name} is on the list.", name=name_or_erased(name))
     elif speech.is_order:
-        said = Text("Your point of order goes first.")
+        status = Text("Your point of order goes first.")
     elif is_next:
-        said = Text("You speak next.")
+        status = Text("You speak next.")
     elif waited:
-        said = Text("You are already on the list, and keep your place.")
-    there = Text("Who asks to speak is in the minutes.")
+        status = Text("You are already on the list, and keep your place.")
+    notice = Text("Who asks to speak is in the minutes.")
     if is_public:
-        there = Text("Who asks to speak is in the minutes, also on the web.")
-    about = (Text("About: {text}", text=speech.about),) if speech.about else ()
+        notice = Text("Who asks to speak is in the minutes, also on the web.")
+    subject = (Text("About: {text}", text=speech.about),) if speech.about else ()
     others = {"who": f"#{speech.participant}"} if name else {}
     undo = cards.undo_of(meeting, "meeting order" if speech.is_order else "meeting speak", **others)
-    return Paragraph(join_lines(said, *about, there)), ButtonRow(undo)
+    return Paragraph(join_lines(status, *subject, notice)), ButtonRow(undo)
 
 
 def takes_back(name: str) -> tuple[Block, ...]:
+    """Render the confirmation that someone has left the speaker queue. `name` is empty for the caller."""
     if name:
         return (Paragraph(Text("{name} is not on the list any more.", name=name_or_erased(name))),)
     return (Paragraph(Text("You are not on the list any more.")),)
 
 
 def need_to_lead(meeting: Meeting) -> InboxItem:
-    """In the inbox."""
+    """Render the inbox item that tells the caller that they chair a meeting in progress."""
     text = Text("A meeting runs, and you facilitate.")
     if meeting.about:
         text = Text("{meeting} runs, and you facilitate.", meeting=meeting.about)

@@ -1,4 +1,7 @@
-"""What minutes look like. Each line begins with words of ours, and what people typed carries their name."""
+"""Rendering of the minutes.
+
+Each line begins with the bot's own words, and anything that a person wrote is attributed to them.
+"""
 
 from __future__ import annotations
 
@@ -31,149 +34,154 @@ from storage.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.meetings.meetings import Attendance, Meeting
 
 ELSEWHERE: Final = 0
-"""In place of a topic: it happened during that hour, and nobody did it who was there."""
+"""The position of lines about what absent members did during the meeting."""
 
 
 @frozen
 class Happened:
-    """Something that was noted or done. `place` is that of its topic, and `about` the short id of its thing."""
+    """One line of the minutes: a note, or something that was done during the meeting."""
 
     place: int
+    """The position of its agenda item, or `NO_AGENDA_ITEM`."""
     text: LazyText
     about: str = ""
+    """The short id of the entity that it concerns, if any."""
     result: MeetingOutput | None = None
 
 
 @frozen(kw_only=True)
 class Minutes:
-    """What came of a meeting."""
+    """The compiled minutes of a meeting."""
 
     meeting: Meeting
     group: str
     topics: Sequence[AgendaItem]
     is_led: bool
-    """Whether somebody went through the topics. Else nobody knows which were reached."""
+    """Whether anyone took up the agenda items. Otherwise it is unknown which were reached."""
     ended_at: datetime | None
-    """When somebody ended it. Where the clock did, nobody knows when people left."""
+    """When a person adjourned the meeting. None if it ended automatically, since the real end is unknown."""
     happened: Sequence[Happened]
     there: Sequence[Attendance]
     excused: Sequence[str]
     members: int
-    """How many the group had then."""
+    """The number of members at the time of the meeting."""
     facilitated: Sequence[Attendance]
     approved: Sequence[LazyText] = ()
-    """Its parts as they were approved."""
+    """The parts as they were approved. Empty until then."""
 
     @property
     def is_empty(self) -> bool:
-        """Nobody came, and nothing was written."""
+        """Whether nobody attended and nothing was recorded."""
         return not self.there and not self.happened
 
     def _results(self, result: MeetingOutput) -> list[LazyText]:
-        """Each thing once, as it came out in the end."""
-        found = {
-            each.about: each.text
-            for each in self.happened
-            if each.result is result and each.place != ELSEWHERE
+        """List the final line about each entity with this kind of result."""
+        latest = {
+            line.about: line.text
+            for line in self.happened
+            if line.result is result and line.place != ELSEWHERE
         }
-        return [*found.values()]
+        return [*latest.values()]
 
     def _proposals(self) -> Iterator[LazyText]:
-        """Each with its objections and their answers: alone, "Agreed" would say too much."""
-        for about in dict.fromkeys(
-            each.about
-            for each in self.happened
-            if each.result is MeetingOutput.PROPOSAL and each.place != ELSEWHERE
+        """Yield each proposal with its objections and responses, since "Agreed" alone would overstate it."""
+        for short_id in dict.fromkeys(
+            line.about
+            for line in self.happened
+            if line.result is MeetingOutput.PROPOSAL and line.place != ELSEWHERE
         ):
             yield from (
-                each.text
-                for each in self.happened
-                if each.about == about and each.result in (MeetingOutput.PROPOSAL, None)
+                line.text
+                for line in self.happened
+                if line.about == short_id and line.result in (MeetingOutput.PROPOSAL, None)
             )
 
     def _came(self) -> LazyText:
-        came = sum(not each.is_guest for each in self.there)
-        if not came:
+        attended = sum(not attendee.is_guest for attendee in self.there)
+        if not attended:
             return Text("No member said that they were there.")
-        return Text("{n} of {m} came.", n=came, m=max(came, self.members))
+        return Text("{n} of {m} came.", n=attended, m=max(attended, self.members))
 
     def in_short(self) -> LazyText:
+        """Format the attendance and the numbers of decisions, proposals and action items."""
         counts = (
             Plural("{n} decision", "{n} decisions", n=len(self._results(MeetingOutput.DECISION))),
             Plural("{n} proposal", "{n} proposals", n=len(self._results(MeetingOutput.PROPOSAL))),
             Plural("{n} action", "{n} actions", n=len(self._results(MeetingOutput.ACTION))),
         )
-        brought = [each for each in counts if each.n]
+        results = [count for count in counts if count.n]
         return (
-            Text("{came} {brought}.", came=self._came(), brought=join_and(*brought))
-            if brought
+            Text("{came} {brought}.", came=self._came(), brought=join_and(*results))
+            if results
             else self._came()
         )
 
     def card(self) -> tuple[Block, ...]:
+        """Render the channel card of the adjourned meeting."""
         heading = Heading(cards.title(self.meeting, self.group))
-        small = Footnote(Text("{day}.", day=ShortDay(self.meeting.starts_at)), self.meeting.short)
+        footnote = Footnote(Text("{day}.", day=ShortDay(self.meeting.starts_at)), self.meeting.short)
         if self.is_empty:
             state = StatusLine(None, _bold(Text("Did not take place.")), Tone.OVER)
             return (
                 heading,
                 state,
                 ButtonRow((cards.plan_again(self.meeting), *cards.say_here(self.meeting))),
-                small,
+                footnote,
             )
         return (
             heading,
             StatusLine(Text("Ended."), self.in_short(), Tone.DONE),
             ButtonRow((read(self.meeting),)),
-            small,
+            footnote,
         )
 
     # The text
 
     def title(self) -> LazyText:
+        """Format the meeting's title and date."""
         day = ShortDay(self.meeting.starts_at)
         if self.meeting.about:
             return Text("{about}, {day}", about=self.meeting.about, day=day)
         return Text("{group} met {day}", group=self.group, day=day)
 
     def _below(self, place: int) -> list[LazyText]:
-        return [each.text for each in self.happened if each.place == place]
+        return [line.text for line in self.happened if line.place == place]
 
     def _topic(self, topic: AgendaItem) -> LazyText:
-        """Anybody can add a topic, or ask a question that becomes one. So it says where it is from."""
+        """Format an item's heading with its source, since anyone can put text on the agenda."""
         name = Bold(Text("{n}. {topic}", n=self.topics.index(topic) + 1, topic=cards.name_of(topic)))
         if topic.about:
             return with_badge(name, Text("{id}", id=join_and(*map(Code, topic.about.split()))))
-        if topic.raised_by and all(each.participant != topic.raised_by for each in self.facilitated):
+        if topic.raised_by and all(chair.participant != topic.raised_by for chair in self.facilitated):
             return with_badge(name, Text("from {name}", name=name_or_erased(topic.name)))
         return Text("{title}", title=name)
 
     def _topics(self) -> Iterator[LazyText]:
         if not self.is_led and len(self.topics) > 1:
             yield Text("Nobody noted which topics were reached.")
-        left = []
-        for topic in self.topics:
-            if self._below(topic.place) or topic.taken_at or not self.is_led:
-                yield join_lines(self._topic(topic), *self._below(topic.place))
-            elif not topic.is_last:
-                left.append(self._topic(topic))
-        yield from _section(Text("Not reached"), left)
+        not_reached = []
+        for item in self.topics:
+            if self._below(item.place) or item.taken_at or not self.is_led:
+                yield join_lines(self._topic(item), *self._below(item.place))
+            elif not item.is_last:
+                not_reached.append(self._topic(item))
+        yield from _section(Text("Not reached"), not_reached)
 
     def _people(self) -> Iterator[LazyText]:
         if self.facilitated:
-            names = join_and(*(name_or_erased(each.name) for each in self.facilitated))
+            names = join_and(*(name_or_erased(attendee.name) for attendee in self.facilitated))
             yield Text("{names} facilitated. {came}", names=names, came=self._came())
         else:
             yield self._came()
-        members = (each for each in self.there if not each.is_guest)
-        for stakeholder, some in groupby(members, key=lambda each: each.stakeholder):
+        members = (attendee for attendee in self.there if not attendee.is_guest)
+        for stakeholder, attendees in groupby(members, key=lambda attendee: attendee.stakeholder):
             label = (
                 Text("{group}:", group=StakeholderName(capitalize_first(stakeholder)))
                 if stakeholder
                 else Text("Members:")
             )
-            yield _named(label, [*map(_present, some)])
-        if guests := [_present(each) for each in self.there if each.is_guest]:
+            yield _named(label, [*map(_present, attendees)])
+        if guests := [_present(attendee) for attendee in self.there if attendee.is_guest]:
             yield _named(Text("Guests:"), guests)
         if self.excused:
             yield _named(Text("Excused:"), [*map(name_or_erased, self.excused)])
@@ -185,11 +193,15 @@ class Minutes:
         return Text("Began {began}. Ended {ended}.", began=began, ended=Deadline(self.ended_at))
 
     def results(self) -> Iterator[LazyText]:
+        """Yield the sections of decisions and of action items, where there are any."""
         yield from _section(Text("Decisions"), [*self._results(MeetingOutput.DECISION), *self._proposals()])
         yield from _section(Text("Actions"), self._results(MeetingOutput.ACTION))
 
     def parts(self) -> Sequence[LazyText]:
-        """The title, decisions and actions, each topic, when it was, and who was there."""
+        """List the parts of the minutes: title, results, each agenda item, then times and attendance.
+
+        Once the minutes are approved, these are the stored parts.
+        """
         if self.is_empty:
             return cards.title(self.meeting, self.group), Text("Did not take place.")
         return self.approved or (
@@ -201,12 +213,12 @@ class Minutes:
         )
 
     def text(self) -> LazyText:
-        """All of it, to be copied into another place."""
+        """Format the complete minutes as one text, for copying."""
         first, *others = self.parts()
         return join_lines(first, *(Text("\n{part}", part=part) for part in others))
 
     def page(self, *, is_member: bool, own: Sequence[Button] = ()) -> tuple[Block, ...]:
-        """`own`: what this reader can change until they are approved."""
+        """Render the complete minutes with their approval status, and the viewer's buttons for corrections."""
         meeting = self.meeting
         approved = Text("Approved when the next meeting begins.")
         if meeting.approved_at is not None:
@@ -231,7 +243,7 @@ def _named(label: LazyText, names: Sequence[LazyText]) -> LazyText:
 
 
 def _present(person: Attendance) -> LazyText:
-    """Who did not say so themselves is there on somebody's word."""
+    """Format an attendee's name, adding who named them if they did not say so themselves."""
     if person.said_by not in (0, person.participant):
         return with_badge(
             name_or_erased(person.name), Text("named by {name}", name=name_or_erased(person.named_by))
@@ -244,20 +256,21 @@ def _present(person: Attendance) -> LazyText:
 
 
 def read(meeting: Meeting) -> Button:
+    """Make the button that shows the minutes."""
     return button(meeting, Text("Read minutes"), "meeting show")
 
 
 def changes(meeting: Meeting, *, was_there: bool, strikes: bool) -> tuple[Button, ...]:
-    """What a member can do until they are approved."""
-    own = cards.come(meeting, Text("I was there"), Answer.HERE)
+    """Make the buttons with which a member can correct the minutes until they are approved."""
+    attendance = cards.come(meeting, Text("I was there"), Answer.HERE)
     if was_there:
-        own = cards.come(meeting, Text("I was not there"), Answer.CANNOT)
+        attendance = cards.come(meeting, Text("I was not there"), Answer.CANNOT)
     strike = (button(meeting, Text("Strike note"), "meeting strike"),) if strikes else ()
-    return button(meeting, Text("Add correction"), "meeting note"), own, *strike
+    return button(meeting, Text("Add correction"), "meeting note"), attendance, *strike
 
 
 def point_of_order(name: str) -> LazyText:
-    """Without its words: nobody could strike them."""
+    """Format the line for a point of order. Its text is left out, because nobody could strike it."""
     return Text("Point of order by {name}.", name=name_or_erased(name))
 
 
@@ -265,6 +278,7 @@ def point_of_order(name: str) -> LazyText:
 
 
 def note(number: int, noted: MinuteNote, *, is_correction: bool) -> LazyText:
+    """Format a note or correction with its number and author."""
     name, text = name_or_erased(noted.name), text_or_erased(noted.text)
     if is_correction:
         return Text(
@@ -274,7 +288,7 @@ def note(number: int, noted: MinuteNote, *, is_correction: bool) -> LazyText:
 
 
 def struck(number: int, noted: MinuteNote, strike: MinuteNote) -> LazyText:
-    """In its place. `strike`: who struck it, and why."""
+    """Format the line that replaces a struck note, saying who struck it and why."""
     mark = Text("struck by {name}", name=name_or_erased(strike.name))
     text = with_badge(Text("Note {n} by {name}", n=number, name=name_or_erased(noted.name)), mark)
     return (
@@ -283,11 +297,13 @@ def struck(number: int, noted: MinuteNote, strike: MinuteNote) -> LazyText:
 
 
 def noted(meeting: Meeting, number: int, text: str) -> tuple[Block, ...]:
+    """Render the confirmation that a note is in the minutes, with an Undo button."""
     undo = cards.undo_of(meeting, "meeting strike", note=str(number))
     return StatusLine(Text("In the minutes:"), verbatim(text)), ButtonRow(undo)
 
 
 def was_struck(meeting: Meeting, number: int, noted: MinuteNote, *, can_undo: bool) -> tuple[Block, ...]:
+    """Render the confirmation that a note has been struck from the minutes."""
     undo = (
         (ButtonRow(cards.undo_of(meeting, "meeting strike", note=str(number), back="yes")),)
         if can_undo

@@ -1,4 +1,7 @@
-"""Another wording for a part. An objection says what it should say. A facilitator uses that, or lets members choose."""
+"""Handlers for amendments, which are objections that propose a new wording for an item.
+
+A facilitator either accepts an amendment or puts the amendments to a ranked vote.
+"""
 
 from __future__ import annotations
 
@@ -34,52 +37,58 @@ from storage.session import UnitOfWork
 
 _WEEK = timedelta(days=7)
 _LABEL = 70
-"""Characters of a wording in the list of answers. The whole of it stands in the text of the ranking."""
+"""Characters of a wording in an option's label. The poll's text holds the full wording."""
 _SIGNS = str.maketrans("|>=", "/›＝")
-"""A ranking is typed with these."""
+"""Replaces the characters that have a meaning in a typed ranking."""
 
 
 def must_be_new(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, participant: int) -> None:
-    """Raises CommandError for a wording that says the same as the part, or as somebody else."""
+    """Check that a wording differs from the item's text and from other authors' amendments."""
     if collapse_whitespace(wording) == collapse_whitespace(part.text or part.question):
         raise invalid_argument(
             "resolve", Text("The part says this already. Write what it should say instead.")
         )
-    for each in list_amendments(ctx.tx, part):
+    for amendment in list_amendments(ctx.tx, part):
         if (
-            collapse_whitespace(each.resolve) == collapse_whitespace(wording)
-            and lookup.resolve_author(ctx, each) != participant
+            collapse_whitespace(amendment.resolve) == collapse_whitespace(wording)
+            and lookup.resolve_author(ctx, amendment) != participant
         ):
-            support = cards.button(each, Text("Support"), "objection sign")
+            support = cards.button(amendment, Text("Support"), "objection sign")
             raise CommandError(
                 Text("Somebody has proposed this wording already. You can support it."), buttons=(support,)
             )
 
 
 def buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
-    """For a facilitator. Each names the text that they have read."""
+    """List a facilitator's buttons for accepting an amendment or putting it to a vote.
+
+    The accept button records which version of the wording the facilitator has read.
+    """
     if not objection.poll_part or not objection.resolve:
         return []
-    offered = []
+    buttons = []
     if passes_guard(may_use, ctx, objection):
-        seen = {"objection": objection.key, "seen": str(objection.text_seq)}
-        offered.append(make_button(Text("Use this wording"), Use.path, objection.group_id, **seen))
+        payload = {"objection": objection.key, "seen": str(objection.text_seq)}
+        buttons.append(make_button(Text("Use this wording"), Use.path, objection.group_id, **payload))
     if passes_guard(may_choose, ctx, get_contested_item(ctx, objection)):
-        offered.append(
+        buttons.append(
             make_button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
         )
-    return offered
+    return buttons
 
 
 def _in_group(ctx: CommandContext[UnitOfWork], text: LazyText) -> str:
-    """What is kept as a text, in the language of the group."""
+    """Format a text for storage, in the group's language."""
     return format_text(text, ctx.group.reader, PlainMarkup())
 
 
 def _answer(
     ctx: CommandContext[UnitOfWork], objection: Objection, text: LazyText, resolution: Resolution
 ) -> None:
-    """Only its author says whether it is resolved. It comes before the edit, so nobody is asked to edit again."""
+    """Record an automatic response to an objection, which still only its author can resolve.
+
+    Call this before editing the item, so that nobody is asked to make the edit again.
+    """
     facts = {"resolution": resolution.value}
     seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=_in_group(ctx, text))
     objections.answer(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
@@ -89,15 +98,16 @@ def _answer(
 
 
 def use(ctx: CommandContext[UnitOfWork], command: Use) -> Reply:
+    """Replace an item's text with an objection's wording, and record that as the response."""
     objection = command.objection
     may_use(ctx, objection)
     if command.seen not in ("", str(objection.text_seq)):
         text = Text("This wording has changed since you read it.")
         raise CommandError(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
-    part = get_contested_item(ctx, objection)
-    opening.leave_time(ctx.tx, ctx.now, part)
+    item = get_contested_item(ctx, objection)
+    opening.leave_time(ctx.tx, ctx.now, item)
     _answer(ctx, objection, Text("The part has this wording now."), Resolution.CHANGES)
-    return _reword(ctx, part, objection.resolve, objection.short)
+    return _reword(ctx, item, objection.resolve, objection.short)
 
 
 def _reword(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, objection: str) -> Reply:
@@ -110,55 +120,63 @@ def _version(part: Poll) -> str:
 
 
 def choose(ctx: CommandContext[UnitOfWork], command: Choose) -> Reply:
-    """The text as it is stands last, as "Further discussion" does at Debian. The whole stays open long enough."""
-    part = command.part
-    may_choose(ctx, part)
+    """Open a ranked vote between an item's amendments and its current text.
+
+    The current text is the last option, like Debian's "Further discussion". The multipart poll is extended
+    if it would otherwise close too soon.
+    """
+    item = command.part
+    may_choose(ctx, item)
     if command.closes is not None and command.closes <= ctx.now:
         raise past_date_error("closes", command.closes)
-    proposed, named = list_amendments(ctx.tx, part), {each.id for each in command.only}
-    if named - {each.id for each in proposed}:
+    proposed, selected_ids = list_amendments(ctx.tx, item), {amendment.id for amendment in command.only}
+    if selected_ids - {amendment.id for amendment in proposed}:
         raise invalid_argument("only", Text("Name only objections that have a wording for this part."))
-    proposed = [each for each in proposed if each.id in named or not named]
-    texts = [*(each.resolve for each in proposed), part.text or part.question]
+    proposed = [amendment for amendment in proposed if amendment.id in selected_ids or not selected_ids]
+    texts = [*(amendment.resolve for amendment in proposed), item.text or item.question]
     names = [*ascii_uppercase[: len(proposed)], _in_group(ctx, Text("As it is"))]
-    # Each line has its letter. Else the end of one wording could pass for another one.
-    every = "\n\n".join(
+    # Every line carries its letter, so that the end of one wording cannot pass for another wording.
+    ballot_text = "\n\n".join(
         "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
         for name, text in zip(names, texts, strict=False)
     )
-    if len(texts) > opening.MOST_RANKED or len(every) > results.item_lists.LONGEST_TEXT:
-        line = Code(f'/objection choose {part.short} only:"{", ".join(each.short for each in proposed[:2])}"')
+    if len(texts) > opening.MOST_RANKED or len(ballot_text) > results.item_lists.LONGEST_TEXT:
+        line = Code(
+            f'/objection choose {item.short} only:"{", ".join(amendment.short for amendment in proposed[:2])}"'
+        )
         raise CommandError(
             Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)
         )
     labels = [f"{name}: {_brief(text)}" for name, text in zip(names, texts, strict=True)]
-    whole = polls.get_parent_poll(ctx.tx, part)
-    question = Text("Which wording for part {part} of {poll}?", part=part.part, poll=whole.short)
-    # The entries have the wordings as they are now, also if their authors change them later.
-    subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
+    parent = polls.get_parent_poll(ctx.tx, item)
+    question = Text("Which wording for part {part} of {poll}?", part=item.part, poll=parent.short)
+    # The audit entries preserve the wordings as they are now, even if their authors edit them later.
+    subject = " ".join(
+        (item.key, _version(item), *(f"{amendment.number}:{amendment.text_seq}" for amendment in proposed))
+    )
     ranking = opening.open_binding_poll(
         ctx,
         _in_group(ctx, question),
         purpose=consequences.WORDING,
         subject=subject,
         ranking=labels,
-        text=every,
+        text=ballot_text,
         lasts=command.closes - ctx.now if command.closes else _WEEK,
     )
-    until = _keep_open(ctx, part, ranking)
-    said = [
+    until = _keep_open(ctx, item, ranking)
+    lines = [
         Text("The winner becomes the text of the part, {closes}.", closes=ShortDateTime(ranking.closes_at))
     ]
     if until is not None:
-        said.append(Text("{poll} now closes {closes}.", poll=whole.short, closes=ShortDateTime(until)))
-    back = make_inverse_buttons(
+        lines.append(Text("{poll} now closes {closes}.", poll=parent.short, closes=ShortDateTime(until)))
+    undo = make_inverse_buttons(
         "poll withdraw", *voting.poll_button(ranking, Text("Undo"), "poll withdraw").values
     )
     return Reply(
         (
             StatusLine(Text("Posted:"), verbatim(ranking.question)),
-            Paragraph(join_lines(*said)),
-            ButtonRow(back),
+            Paragraph(join_lines(*lines)),
+            ButtonRow(undo),
         )
     )
 
@@ -176,33 +194,37 @@ def _keep_open(ctx: CommandContext[UnitOfWork], part: Poll, ranking: Poll) -> da
 
 
 def ranking_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
-    """The winner is the new text, exactly as the voters read it. Each objection in the ranking gets its answer."""
+    """Apply the winning wording exactly as voters saw it, and respond to each amendment in the vote.
+
+    Raises:
+        CommandError: The item has closed or been edited, or the winning wording has been erased.
+    """
     ranking, tx = event.poll, ctx.tx
     if ranking.purpose != consequences.WORDING or event.ending is not PollEnding.PASSED:
         return
     key, version, *pairs = ranking.subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
-    part, (winner,) = polls.find_in_any_group(tx, key), event.winners
-    assert part is not None, "a poll is never deleted"
+    item, (winner,) = polls.find_in_any_group(tx, key), event.winners
+    assert item is not None, "a poll is never deleted"
     wording = ""
     if winner < len(entries):
-        wording = audit.find_personal_value(tx, part.group_id, entries[winner][1], "resolve") or ""
-        _must_be_possible(ctx, part, version, wording)
-        _keep_open(ctx, part, ranking)
-        part = polls.find_in_any_group(tx, key) or part
-    if part.state != "open":
+        wording = audit.find_personal_value(tx, item.group_id, entries[winner][1], "resolve") or ""
+        _must_be_possible(ctx, item, version, wording)
+        _keep_open(ctx, item, ranking)
+        item = polls.find_in_any_group(tx, key) or item
+    if item.state != "open":
         return
-    for place, (number, seq) in enumerate(entries):
-        objection = objections.by_number(tx, part.group_id, number)
+    for index, (number, seq) in enumerate(entries):
+        objection = objections.by_number(tx, item.group_id, number)
         if objection is not None and objection.state in UNRESOLVED and objection.text_seq == seq:
             text = Text("Members chose to keep the text: {poll}", poll=ranking.short)
-            if place == winner:
+            if index == winner:
                 text = Text("Members chose this wording: {poll}", poll=ranking.short)
             elif wording:
                 text = Text("Members chose another wording: {poll}", poll=ranking.short)
             _answer(ctx, objection, text, Resolution.CHANGES if wording else Resolution.STAYS)
     if wording:
-        _reword(ctx, part, wording, f"O-{entries[winner][0]}")
+        _reword(ctx, item, wording, f"O-{entries[winner][0]}")
 
 
 def _must_be_possible(ctx: CommandContext[UnitOfWork], part: Poll, version: str, wording: str) -> None:

@@ -1,4 +1,4 @@
-"""What a reader can do with an objection or a comment now."""
+"""The buttons that are offered on an objection or comment."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from storage.session import UnitOfWork
 
 
 def what_can_be_done(ctx: CommandContext[UnitOfWork], objection: Objection) -> Iterable[Button]:
-    """By this reader, now."""
+    """Yield a button for each action that the caller can currently take on an objection or comment."""
     if objection.state not in UNRESOLVED:
         return
     rank = ctx.membership_or_none.acts_as.rank if ctx.membership_or_none else -1
@@ -44,8 +44,8 @@ def what_can_be_done(ctx: CommandContext[UnitOfWork], objection: Objection) -> I
     if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_hide, ctx, objection):
         yield cards.button(objection, Text("Hide"), "objection hide")
     if objection.unconfirmed and passes_guard(permissions.require_can_confirm, ctx, objection):
-        seen = {"objection": objection.key, "seen": str(objection.text_seq)}
-        yield make_button(Text("I wrote this"), "objection confirm", objection.group_id, **seen)
+        payload = {"objection": objection.key, "seen": str(objection.text_seq)}
+        yield make_button(Text("I wrote this"), "objection confirm", objection.group_id, **payload)
     is_party = ctx.membership_or_none is not None and ctx.membership.number in (
         objection.raised_by,
         objection.asked_by,

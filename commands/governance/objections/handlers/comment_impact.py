@@ -1,4 +1,4 @@
-"""What comments changed: the text on which everybody commented, beside the one that members are asked about now."""
+"""Comparison of the text that went to public comment with the text that members now vote on."""
 
 from __future__ import annotations
 
@@ -18,34 +18,37 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 MOST = 3
-"""Changes that are shown in a chat. A page has room for all."""
+"""Maximum number of changed items in a chat. A web page shows all of them."""
 NAMED = 100
-"""Comments that changed one part."""
+"""Maximum number of comments that are credited for the change to one item."""
 
 
 def what_changed(ctx: CommandContext[UnitOfWork], poll: Poll) -> Iterable[Block]:
-    """Part by part, with the comments that caused it. Nothing where members are asked first."""
+    """Render what changed in each item since the public comment period, and which comments caused it.
+
+    Nothing is rendered if the poll follows no earlier poll that the caller can see.
+    """
     earlier = polls.by_id(ctx.tx, poll.follows) if poll.follows else None
     if earlier is None or not visibility.is_visible(ctx, "poll", earlier):
         return ()
-    before, now = _parts(ctx.tx, earlier), _parts(ctx.tx, poll)
+    before, after = _parts(ctx.tx, earlier), _parts(ctx.tx, poll)
     changes = [
-        each
-        for part in dict.fromkeys((*before, *now))
-        for each in _changed(ctx.tx, part, before.get(part), now.get(part))
+        change
+        for number in dict.fromkeys((*before, *after))
+        for change in _changed(ctx.tx, number, before.get(number), after.get(number))
     ]
     if not changes:
         return (Paragraph(Text("The text is the same as in {poll}.", poll=earlier.short)),)
     shown = changes if ctx.is_page else changes[:MOST]
     more = len(changes) - len(shown)
     title = Heading(Text("What changed since {poll}", poll=earlier.short))
-    rest = (Paragraph(Text("And {k} more.", k=more)),) if more else ()
-    return title, *map(Paragraph, shown), *rest
+    overflow = (Paragraph(Text("And {k} more.", k=more)),) if more else ()
+    return title, *map(Paragraph, shown), *overflow
 
 
 def _parts(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
-    """By their own numbers. A text without parts is one."""
-    return {part.part: part for part in polls.list_items(tx, poll.id)} if poll.parts else {"": poll}
+    """Return a poll's items by number. A poll without items is its own item, with the number ""."""
+    return {item.part: item for item in polls.list_items(tx, poll.id)} if poll.parts else {"": poll}
 
 
 def _changed(tx: UnitOfWork, part: str, before: Poll | None, now: Poll | None) -> Iterator[LazyText]:
@@ -56,8 +59,8 @@ def _changed(tx: UnitOfWork, part: str, before: Poll | None, now: Poll | None) -
     for old, new in pairs:
         texts += [Text("Was: {text}", text=old)] if old else []
         texts += [Text("Now: {text}", text=new)] if new else []
-    caused = comments.that_changed(tx, before.id, NAMED) if before else ()
-    yield join_lines(*texts, *map(_because, caused))
+    accepted = comments.that_changed(tx, before.id, NAMED) if before else ()
+    yield join_lines(*texts, *map(_because, accepted))
 
 
 def _text(poll: Poll | None) -> str:
@@ -65,10 +68,10 @@ def _text(poll: Poll | None) -> str:
 
 
 def differences(before: str, after: str) -> Iterator[tuple[str, str]]:
-    """The lines that are others now: what stood there, and what stands there. Either may be empty."""
+    """Yield the old and the new text of each changed run of lines. Either may be empty."""
     old, new = ([line for line in text.splitlines() if line.strip()] for text in (before, after))
-    for same, first, last, start, end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
-        if same != "equal":
+    for operation, first, last, start, end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        if operation != "equal":
             yield "\n".join(old[first:last]), "\n".join(new[start:end])
 
 

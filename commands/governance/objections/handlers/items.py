@@ -1,4 +1,4 @@
-"""Which part of a poll an objection or a comment is about."""
+"""Choosing the item of a multipart poll that an objection or comment is about."""
 
 from __future__ import annotations
 
@@ -20,53 +20,62 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 _OFFERED, _LABEL, _SHOWN = 4, 40, 300
-"""Parts on buttons, characters of each, and of a text that is asked about."""
+"""Number of items offered as buttons, and characters of a button's label and of the quoted objection."""
 
 
 def part_named(ctx: CommandContext[UnitOfWork], whole: Poll, typed: str) -> Poll:
-    """The part with this number or title, as the caller sees it. Raises CommandError, which asks for it."""
-    every = polls.list_items(ctx.tx, whole.id, ctx.person.id)
+    """Return the item with the given number or title, as the caller sees it.
+
+    Raises:
+        CommandError: No item matches. The error asks for the item.
+    """
+    items = polls.list_items(ctx.tx, whole.id, ctx.person.id)
     number = typed.strip().casefold().removeprefix(f"{whole.short.casefold()}.")
-    found = next((part for part in every if number in (part.part, part.question.casefold())), None)
-    if found is None:
-        wrong = Text("There is no part {part} here.", part=typed)
-        raise invalid_argument("part", wrong if typed else Text("Which part do you mean?"))
-    return found
+    match = next((item for item in items if number in (item.part, item.question.casefold())), None)
+    if match is None:
+        message = Text("There is no part {part} here.", part=typed)
+        raise invalid_argument("part", message if typed else Text("Which part do you mean?"))
+    return match
 
 
 def which_part(ctx: CommandContext[UnitOfWork], whole: Poll, field: FormField) -> FormField:
-    """Asks for one of the parts: in a menu, if that can hold them."""
-    every = polls.list_items(ctx.tx, whole.id)
-    if len(every) >= MOST_SUGGESTIONS:
-        hint = Text("Its number, from {first} to {last}.", first=every[0].part, last=every[-1].part)
+    """Turn a form field into a required choice of item: a menu if the items fit, or else a number."""
+    items = polls.list_items(ctx.tx, whole.id)
+    if len(items) >= MOST_SUGGESTIONS:
+        hint = Text("Its number, from {first} to {last}.", first=items[0].part, last=items[-1].part)
         return replace(field, required=True, hint=hint)
-    offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
+    choices = tuple(Suggestion(item.part, part_label(item)) for item in items)
     value = next(
-        (part.part for part in every if part.question.casefold() == field.value.casefold()), field.value
+        (item.part for item in items if item.question.casefold() == field.value.casefold()), field.value
     )
-    return replace(field, input=FieldType.MENU, required=True, choices=offered, value=value)
+    return replace(field, input=FieldType.MENU, required=True, choices=choices, value=value)
 
 
 def with_part(ctx: CommandContext[UnitOfWork], command: Raise) -> Raise:
-    """A typed line without a part is asked which. Raises CommandError."""
+    """Check that a typed objection to a multipart poll names an item.
+
+    Raises:
+        CommandError: It does not. The error offers items as buttons.
+    """
     if command.part or ctx.request.source is RequestSource.PRESS:
         return command
     raise _which_part(ctx, command)
 
 
 def _which_part(ctx: CommandContext[UnitOfWork], command: Raise) -> CommandError:
-    """One press says for which part, and that it is an objection. First stand those that the text names."""
-    said = normalize_input(command.text)
-    parts = [part for part in polls.list_items(ctx.tx, command.poll.id) if part.ended_at is None]
-    parts.sort(
-        key=lambda part: (
-            normalize_input(part.question) not in said and part.part not in re.findall(r"[\d.]*\d", said)
+    """Return an error that offers items to object to, starting with those that the text mentions."""
+    normalized = normalize_input(command.text)
+    items = [item for item in polls.list_items(ctx.tx, command.poll.id) if item.ended_at is None]
+    items.sort(
+        key=lambda item: (
+            normalize_input(item.question) not in normalized
+            and item.part not in re.findall(r"[\d.]*\d", normalized)
         )
     )
     text = join_lines(Text("Which part do you object to?"), Text("“{text}”", text=command.text[:_SHOWN]))
     labels = (
-        (Text("{n}. {topic}", n=part.part, topic=part.question[:_LABEL]), part.part)
-        for part in parts[:_OFFERED]
+        (Text("{n}. {topic}", n=item.part, topic=item.question[:_LABEL]), item.part)
+        for item in items[:_OFFERED]
     )
     comment = voting.poll_button(
         command.poll, Text("Post as comment"), Raise.path, kind=ObjectionKind.COMMENT.value

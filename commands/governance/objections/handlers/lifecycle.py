@@ -1,4 +1,4 @@
-"""Performs the commands about objections: raise, support, answer, overrule, withdraw."""
+"""Handlers that raise, support, respond to, resolve, overrule and withdraw objections."""
 
 from __future__ import annotations
 
@@ -63,11 +63,14 @@ COMMENTS = DailyQuota(
     ),
 )
 
-# Raised
+# Raising
 
 
 def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
-    """An objection is also the vote, where people can vote so. Raised again, it has another text."""
+    """Raise an objection or a comment, or reword the caller's existing one.
+
+    An objection is also cast as the caller's vote if the poll's method has such a vote.
+    """
     poll, kind = command.poll, command.kind
     if poll.parts and (kind is ObjectionKind.OBJECTION or command.part):
         command = items.with_part(ctx, command)
@@ -75,10 +78,10 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
         command = replace(command, poll=poll)
     permissions.may_raise(ctx, poll, kind)
     if kind is ObjectionKind.OBJECTION and command.shown is not Shown.NAME and poll.place is None:
-        # Others would see them join, or take their place back from a substitute, in the same second.
+        # Joining, or reclaiming the vote from an alternate, in the same second would reveal the author.
         anonymous.must_be_possible(ctx, poll, command.shown)
-    is_back = kind is ObjectionKind.OBJECTION and alternates.has_substitute(ctx.tx, poll, ctx.person.id)
-    if is_back:
+    reclaims_vote = kind is ObjectionKind.OBJECTION and alternates.has_substitute(ctx.tx, poll, ctx.person.id)
+    if reclaims_vote:
         poll = voting.return_own_place(ctx, poll)
     participant = _speaker(ctx, poll, kind)
     if kind is ObjectionKind.OBJECTION and poll.part and command.resolve:
@@ -90,13 +93,13 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
     earlier = _earlier(ctx, poll, participant, kind)
     if ctx.membership_or_none is None and kind is ObjectionKind.COMMENT:
         participant = guests.take_part(ctx)
-    text, cure, organisation = (
-        guests.without_links(ctx, typed) for typed in (command.text, command.resolve, command.organisation)
+    text, remedy, organization = (
+        guests.without_links(ctx, raw) for raw in (command.text, command.resolve, command.organisation)
     )
     is_vote = kind is ObjectionKind.OBJECTION and voting.can_object(poll)
-    is_new = is_back or (is_vote and not voting.has_objected(poll))
-    if not is_new and (kept := _repeated(ctx, earlier, text, cure, command.opinion or "", organisation)):
-        return kept
+    is_new = reclaims_vote or (is_vote and not voting.has_objected(poll))
+    if not is_new and (reply := _repeated(ctx, earlier, text, remedy, command.opinion or "", organization)):
+        return reply
     key = _store(
         ctx,
         poll,
@@ -104,20 +107,21 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
         kind,
         earlier,
         text,
-        cure,
+        remedy,
         opinion=command.opinion or "",
-        organisation=organisation,
+        organisation=organization,
     )
     if is_vote:
         voting.cast_objection(ctx, poll, command.text)
-    answerer = _asker(ctx, poll, participant)
-    cure = command.resolve if ctx.is_typed else ""  # In a form they have just seen it in its field.
-    posted = cards.posted(poll, kind, key, command.text, cure, answerer, is_no=voting.counts_as_no(poll))
+    responder = _asker(ctx, poll, participant)
+    # Someone who used the form has just seen the remedy there.
+    remedy = command.resolve if ctx.is_typed else ""
+    posted = cards.posted(poll, kind, key, command.text, remedy, responder, is_no=voting.counts_as_no(poll))
     return Reply(posted, otherwise=cards.withdrawal(poll, key))
 
 
 def _raise_without_name(ctx: CommandContext[UnitOfWork], command: Raise, participant: int) -> Reply:
-    """It blocks like any other, and is no vote: votes have names. Raised again, it has another text."""
+    """Raise or reword an anonymous objection. It blocks, but is not a vote, because votes carry names."""
     poll, earlier = command.poll, anonymous.own(ctx, command.poll, participant)
     if earlier is None:
         anonymous.must_be_possible(ctx, poll, command.shown)
@@ -126,8 +130,8 @@ def _raise_without_name(ctx: CommandContext[UnitOfWork], command: Raise, partici
         raise CommandError(
             Text("{name} overruled your objection.", name=phrases.name_or_erased(earlier.ruler))
         )
-    if kept := _repeated(ctx, earlier, command.text, command.resolve):
-        return kept
+    if reply := _repeated(ctx, earlier, command.text, command.resolve):
+        return reply
     number = earlier.raised_by if earlier else anonymous.add(ctx, poll, command.shown)
     key = _store(
         ctx, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
@@ -145,8 +149,14 @@ def _repeated(
     opinion: str = "",
     organisation: str = "",
 ) -> Reply | None:
-    """Who objects with the same words after an answer keeps their objection, and the answer stays. None for new words.
-    Raises NothingChanged."""
+    """Maintain an answered objection that is raised again unchanged, so that its response is kept.
+
+    Returns:
+        The reply to maintaining it, or None if the content is new.
+
+    Raises:
+        CommandError: The content is unchanged and there is nothing to maintain.
+    """
     if own is None or own.state not in UNRESOLVED:
         return None
     old, new = (own.text, own.resolve, own.opinion, own.organisation), (text, resolve, opinion, organisation)
@@ -159,30 +169,41 @@ def _repeated(
 def _earlier(
     ctx: CommandContext[UnitOfWork], poll: Poll, participant: int, kind: ObjectionKind
 ) -> Objection | None:
-    """What they have raised already. Raises CommandError where that was overruled, and after many comments."""
-    own = objections.of_person(ctx.tx, poll.id, participant, kind)
-    if own is not None and own.state == ObjectionStatus.OVERRULED:
+    """Return the participant's existing objection or comment on a poll, or None.
+
+    Raises:
+        CommandError: Their objection was overruled, or a comment quota is exhausted.
+    """
+    earlier = objections.of_person(ctx.tx, poll.id, participant, kind)
+    if earlier is not None and earlier.state == ObjectionStatus.OVERRULED:
         text = Text(
-            "{name} overruled your objection. You can add a comment.", name=phrases.name_or_erased(own.ruler)
+            "{name} overruled your objection. You can add a comment.",
+            name=phrases.name_or_erased(earlier.ruler),
         )
         raise CommandError(text, buttons=(_comment(poll),))
     if kind is ObjectionKind.COMMENT:
-        seat = (
-            memberships.find_latest_by_number(ctx.tx, poll.group_id, participant) if own is not None else None
+        membership = (
+            memberships.find_latest_by_number(ctx.tx, poll.group_id, participant)
+            if earlier is not None
+            else None
         )
-        if seat is not None:  # Each new text stays in the record, too.
-            written, *_ = ctx.tx.done(poll.group_id, seat, (REWORDED,), get_quota_start(ctx), ctx.now)
+        # Rewording counts towards the quota, because every version stays in the audit log.
+        if membership is not None:
+            written, *_ = ctx.tx.done(poll.group_id, membership, (REWORDED,), get_quota_start(ctx), ctx.now)
         else:
             written = objections.comments_since(ctx.tx, poll.group_id, participant, get_quota_start(ctx))
         require_quota(ctx, COMMENTS, spent=written)
-        if own is None:
+        if earlier is None:
             comments.must_have_room(ctx, poll)
-    return own
+    return earlier
 
 
 def _speaker(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> int:
-    """The participant who raises it: who can vote objects, and everybody who reads the poll can comment. 0: somebody
-    from outside, who has no number yet."""
+    """Return the participant number to raise it under, or 0 for a visitor who has none yet.
+
+    Raises:
+        CommandError: The caller is not eligible. Voters can object, and any reader can comment.
+    """
     if poll.place is not None:
         return poll.place.number
     if kind is ObjectionKind.COMMENT:
@@ -191,7 +212,7 @@ def _speaker(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -
     if ctx.membership_or_none is None:
         if (
             ctx.person.waits or ctx.group.stage is GroupStatus.FORMING
-        ):  # Then they can object to this one, too.
+        ):  # Once admitted, they will be able to object to this poll too.
             raise membership_required_error(ctx, Raise)
         join = make_button(Text("Join"), "member join", poll.group_id)
         raise permission_denied(Text("Only members can object. You can add a comment."), _comment(poll), join)
@@ -221,7 +242,7 @@ def _store(
     opinion: str = "",
     organisation: str = "",
 ) -> str:
-    """Writes down a new one, or another text of the `earlier` one. Returns its key."""
+    """Store a new objection or comment, or a new text for `earlier`, and return its key."""
     tx, key = ctx.tx, earlier.key if earlier else ctx.generate_key()
     number = earlier.number if earlier else short_ids.next_number(tx, poll.group_id, "objection")
     seq = audit.log_event(
@@ -254,7 +275,7 @@ def _store(
         tx.add(row)
     if (
         ctx.membership_or_none is None and not ctx.tx.capabilities.get(ctx.account).has_channels
-    ):  # They learn nothing of our channels.
+    ):  # A visitor must learn nothing about the group's channels.
         outbox.refresh_cards(tx, "poll card", poll.key)
     else:
         outbox.post_on_cards(tx, "poll card", poll.key, ctx.now)
@@ -265,47 +286,61 @@ def _store(
 
 
 def _stakeholder(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
-    """For which stakeholder group the caller speaks."""
+    """Return the stakeholder group that the caller represents in a poll, or ""."""
     if poll.place is not None:
         return voter_rolls.stakeholder_of(ctx.tx, poll.id, poll.place.seat_id)
     return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
 
 
 def _asker(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
-    """The name of the person who asked the question, if that person can answer."""
-    asker = memberships.find_by_number(ctx.tx, poll.group_id, poll.opener)
-    return asker.name if asker is not None and asker.number != participant else ""
+    """Return the proposer's name, or "" if the proposer has left or is the objector."""
+    proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.opener)
+    return proposer.name if proposer is not None and proposer.number != participant else ""
 
 
 def vote_changed(ctx: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
-    """A vote that objects has its objection, and another vote withdraws it. Returns what the voter is told."""
-    poll, participant, now = event.poll, event.participant, event.now
-    own = objections.of_person(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
-    if now is None:
-        if event.was is None or own is None or own.state not in UNRESOLVED:
+    """Raise, reword or withdraw a voter's objection to match their changed vote.
+
+    Returns:
+        A notice for the voter, or None if there is nothing to tell them.
+    """
+    poll, participant, reason = event.poll, event.participant, event.now
+    objection = objections.of_person(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
+    if reason is None:
+        if event.was is None or objection is None or objection.state not in UNRESOLVED:
             return None
-        _settle(ctx, own, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
+        _settle(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Text("Your objection is withdrawn.")
     anonymous.must_not_double(ctx, poll, participant)
-    if own is not None and own.state == ObjectionStatus.OVERRULED:
+    if objection is not None and objection.state == ObjectionStatus.OVERRULED:
         return Text(
-            "{name} overruled your objection, so it does not block.", name=phrases.name_or_erased(own.ruler)
+            "{name} overruled your objection, so it does not block.",
+            name=phrases.name_or_erased(objection.ruler),
         )
-    if own is not None and own.state in UNRESOLVED and own.text == now:
+    if objection is not None and objection.state in UNRESOLVED and objection.text == reason:
         return None
-    _store(ctx, poll, participant, ObjectionKind.OBJECTION, own, now, own.resolve if own else "")
-    return cards.is_posted(now, _asker(ctx, poll, participant))
+    _store(
+        ctx,
+        poll,
+        participant,
+        ObjectionKind.OBJECTION,
+        objection,
+        reason,
+        objection.resolve if objection else "",
+    )
+    return cards.is_posted(reason, _asker(ctx, poll, participant))
 
 
-# What is done with one
+# Acting on an objection
 
 
 def _tell(ctx: CommandContext[UnitOfWork], objection: Objection, participant: int, by: int) -> None:
-    """The participant has news, unless it is their own doing."""
+    """Notify a participant, unless they are the actor."""
     delivery_log.wake_participants(ctx.tx, objection.group_id, {participant} - {by}, ctx.now)
 
 
 def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
+    """Add the caller as a supporter of someone else's objection."""
     objection = command.objection
     permissions.require_can_support(ctx, objection)
     audit.log_event(ctx, "objection.signed", objection)
@@ -315,7 +350,11 @@ def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
 
 
 def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
-    objection, by, resolution = command.objection, ctx.membership.number, command.resolution
+    """Record a response to an objection or comment, and notify its author.
+
+    The response to a comment from a mailing list is also sent to that list.
+    """
+    objection, actor, resolution = command.objection, ctx.membership.number, command.resolution
     permissions.require_can_respond(ctx, objection)
     if objection.state != ObjectionStatus.OPEN and not command.others:
         require_change((objection.answer, objection.resolution), (command.text, resolution))
@@ -323,16 +362,19 @@ def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
         return comments.answer(ctx, command)
     facts = {"resolution": resolution.value}
     seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=command.text)
-    objections.answer(ctx.tx, objection.id, resolution, by, seq)
+    objections.answer(ctx.tx, objection.id, resolution, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     if objection.heard_at:
-        there = str(MessageRef.parse(objection.heard_at).channel)
-        outbox.enqueue_message(ctx.tx, ON_LIST, f"{objection.group_id}/{objection.key}", there, ctx.now)
-    _tell(ctx, objection, lookup.resolve_author(ctx, objection), by)
+        list_address = str(MessageRef.parse(objection.heard_at).channel)
+        outbox.enqueue_message(
+            ctx.tx, ON_LIST, f"{objection.group_id}/{objection.key}", list_address, ctx.now
+        )
+    _tell(ctx, objection, lookup.resolve_author(ctx, objection), actor)
     return Reply(cards.answered(objection, resolution, command.text))
 
 
 def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
+    """Mark the caller's objection as resolved, and invite them to vote again."""
     objection = command.objection
     permissions.may_resolve(ctx, objection)
     _settle(ctx, objection, "objection.accepted", ObjectionStatus.RESOLVED)
@@ -341,12 +383,12 @@ def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
 
 
 def _votes_again(ctx: CommandContext[UnitOfWork], objection: Objection) -> tuple[Button, ...]:
-    """How the caller can vote now. A comment leaves their vote as it is."""
+    """Withdraw the caller's objecting vote and return vote buttons. A comment leaves the vote unchanged."""
     return voting.stop_objecting(ctx, objection.poll_key) if objection.kind == ObjectionKind.OBJECTION else ()
 
 
 def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
-    """The answer did not resolve it, so it waits for another one."""
+    """Reopen the caller's objection after a response, so that it needs another response."""
     objection = command.objection
     permissions.require_can_maintain(ctx, objection)
     audit.log_event(ctx, "objection.kept", objection, by=objection.raised_by)
@@ -363,24 +405,27 @@ def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
 
 
 def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
-    objection, by = command.objection, ctx.membership.number
+    """Overrule an objection as a neutral facilitator, and notify its author of the reason."""
+    objection, actor = command.objection, ctx.membership.number
     permissions.require_can_overrule(ctx, objection)
     seq = audit.log_event(ctx, "objection.ruled", objection, ruling=command.text)
-    objections.overrule(ctx.tx, objection.id, by, seq)
+    objections.overrule(ctx.tx, objection.id, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    _tell(ctx, objection, lookup.resolve_author(ctx, objection), by)
-    told = Text("Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name))
-    back = _undo(ctx, Rule, objection)
+    _tell(ctx, objection, lookup.resolve_author(ctx, objection), actor)
+    confirmation = Text(
+        "Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name)
+    )
+    undo = _undo(ctx, Rule, objection)
     return Reply(
         (
-            Paragraph(told),
-            *render_ended(Text("Objection:"), phrases.text_or_erased(objection.text), command.text, back),
+            Paragraph(confirmation),
+            *render_ended(Text("Objection:"), phrases.text_or_erased(objection.text), command.text, undo),
         )
     )
 
 
 def treat(ctx: CommandContext[UnitOfWork], command: Treat) -> Reply:
-    """A comment of somebody who cannot vote blocks from now on, as an objection of theirs."""
+    """Turn a non-voter's comment into a blocking objection in their name."""
     objection = command.objection
     permissions.require_can_convert(ctx, objection)
     audit.log_event(ctx, "objection.treated", objection)
@@ -394,7 +439,7 @@ def treat(ctx: CommandContext[UnitOfWork], command: Treat) -> Reply:
 
 
 def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
-    """One's own, or one's support."""
+    """Withdraw the caller's own objection, or their support for someone else's."""
     objection, participant = command.objection, guests.own_number(ctx)
     permissions.require_can_withdraw(ctx, objection)
     if permissions.is_own(ctx, objection):
@@ -406,12 +451,12 @@ def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     audit.log_event(ctx, "objection.unsigned", objection, by=participant)
     objections.support(ctx.tx, objection.id, participant, gone=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    back = make_inverse_buttons(Sign.path, *cards.button(objection, Text("Undo"), Sign.path).values)
+    undo = make_inverse_buttons(Sign.path, *cards.button(objection, Text("Undo"), Sign.path).values)
     return Reply(
         render_ended(
             Text("You no longer support this objection."),
             phrases.text_or_erased(objection.text),
-            buttons=back,
+            buttons=undo,
         )
     )
 
@@ -420,7 +465,7 @@ def _undo(
     ctx: CommandContext[UnitOfWork], command: type[Command], objection: Objection
 ) -> tuple[Button, ...]:
     if objection.nameless and command is not Rule:
-        return ()  # What is kept for it would tell whose it is. They can object again.
+        return ()  # The stored undo data would reveal the author, who can object again instead.
     return make_undo_buttons(
         ctx,
         command,
@@ -432,7 +477,11 @@ def _undo(
 
 
 def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    """**Undo**: the objection stands as before, and is its author's vote again. Late, it moves the close."""
+    """Undo the resolution, withdrawal or overruling of an objection.
+
+    If its author restores it, it becomes their vote again. Restoring it shortly before the poll closes
+    extends the deadline.
+    """
     tx, objection = ctx.tx, objections.by_key(ctx.tx, ctx.group.id, before["objection"])
     ended_as = (
         (ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
@@ -445,7 +494,7 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
     assert poll is not None, "a poll is never deleted"
     is_objection = objection.kind == ObjectionKind.OBJECTION
     if is_objection and before["poll_state"] == "open":
-        permissions.may_object(ctx, poll)  # The close has counted without it.
+        permissions.may_object(ctx, poll)  # A poll that has closed since was counted without the objection.
     permissions.must_be_live(ctx, objection.model_copy(update={"state": ObjectionStatus(before["state"])}))
     if before["by_author"] and is_objection and poll.state == "open":
         if alternates.has_substitute(tx, poll, ctx.person.id):
@@ -454,11 +503,11 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
         if voting.can_object(poll):
             voting.cast_objection(ctx, poll, objection.text)
     if not before["by_author"] and voting.can_object(poll):
-        place = polls.find_voter(tx, poll.id, objection.raised_by)
-        if place is not None and place.choice not in (None, "", "object"):
-            raise undo_conflict_error()  # Its author has given it up.
-    by = objection.raised_by if before["by_author"] else ctx.membership.number
-    seq = audit.log_event(ctx, "objection.restored", objection, by=by)
+        voter = polls.find_voter(tx, poll.id, objection.raised_by)
+        if voter is not None and voter.choice not in (None, "", "object"):
+            raise undo_conflict_error()  # The author has since cast a different vote.
+    actor = objection.raised_by if before["by_author"] else ctx.membership.number
+    seq = audit.log_event(ctx, "objection.restored", objection, by=actor)
     objections.restore(tx, objection.id, ObjectionStatus(before["state"]))
     if is_objection and poll.state == "open":
         voting.put_off(ctx, poll)
@@ -474,7 +523,7 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
 
 
 def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
-    """What people objected or supported who never belonged here does not count."""
+    """Withdraw the objections and support of removed members who were never entitled to join."""
     for participant in event.participants if event.never else ():
         for objection in objections.live_with(ctx.tx, ctx.group.id, participant):
             if objection.raised_by == participant:
@@ -489,37 +538,41 @@ def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> N
 def _settle(
     ctx: CommandContext[UnitOfWork], objection: Objection, entry: str, state: ObjectionStatus, *, by: int = 0
 ) -> None:
-    """The person who raised it does not object any more, or somebody else ended it. Its supporters are told: they may
-    want to object now."""
+    """End an objection and notify its supporters, who may now want to raise their own."""
     audit.log_event(ctx, entry, objection, by=by or objection.raised_by)
     objections.move(ctx.tx, objection.id, state)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    # Their vote may be missing again.
+    # The author may need to be reminded to vote again.
     delivery_log.wake_participants(ctx.tx, objection.group_id, [objection.raised_by], ctx.now)
-    for each in objections.supporters(ctx.tx, objection.poll_id):
-        if each.objection_id == objection.id and not each.gone:
-            _tell(ctx, objection, each.participant, objection.raised_by)
+    for supporter in objections.supporters(ctx.tx, objection.poll_id):
+        if supporter.objection_id == objection.id and not supporter.gone:
+            _tell(ctx, objection, supporter.participant, objection.raised_by)
 
 
-# Windows, and the command typed alone
+# Forms, and the bare command
 
 
 def objection_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """Names the poll, and is filled in with what this person has raised. Raises CommandError."""
+    """Adapt the objection form to the poll, and prefill it with the caller's earlier text.
+
+    Raises:
+        CommandError: The caller cannot object to, or comment on, this poll.
+    """
     poll: Poll | None = known.get("poll")
     if poll is None:
         return window
     kind = known.get("kind", ObjectionKind.OBJECTION)
     permissions.may_raise(ctx, poll, kind)
-    earlier = _earlier(ctx, poll, _speaker(ctx, poll, kind), kind)  # They are refused before they write.
+    # Checking now spares the caller from writing a text that would be rejected.
+    earlier = _earlier(ctx, poll, _speaker(ctx, poll, kind), kind)
     if kind is ObjectionKind.COMMENT:
         filled = window.filled({"text": earlier.text}) if earlier else window
         return comments.window(ctx, poll, filled, earlier)
     title = Text("Object to one part") if poll.parts else Text("Object to {poll}", poll=poll.short)
-    ways = anonymous.ways(ctx, poll) if earlier is None else ()
-    asked = {"part": poll.parts > 0, "shown": bool(ways)}
-    fields = [field for field in window.fields if asked.get(field.name, True)]
-    fields = [replace(field, choices=ways) if field.name == "shown" else field for field in fields]
+    attributions = anonymous.ways(ctx, poll) if earlier is None else ()
+    is_shown = {"part": poll.parts > 0, "shown": bool(attributions)}
+    fields = [field for field in window.fields if is_shown.get(field.name, True)]
+    fields = [replace(field, choices=attributions) if field.name == "shown" else field for field in fields]
     fields = [which_part(ctx, poll, field) if field.name == "part" else field for field in fields]
     if poll.parts or poll.part:
         label, hint = Text("What should it say?"), Text("The whole new text of the part.")
@@ -529,11 +582,11 @@ def objection_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], 
     window = replace(window, fields=tuple(fields))
     values = {"text": earlier.text, "resolve": earlier.resolve} if earlier else {}
     window = replace(window.filled(values), title=title)
-    if ctx.group.public_from is None and not ways:
+    if ctx.group.public_from is None and not attributions:
         return window
     if ctx.group.public_from is None:
         hint = Text("Your reason is shown at once.")
-    elif ways:
+    elif attributions:
         hint = Text("Your reason is shown at once, also on the web.")
     else:
         hint = Text("Your name and reason are shown at once, also on the web.")
@@ -541,6 +594,7 @@ def objection_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], 
 
 
 def answer_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+    """Adapt the response form to an objection. Only public comments can be answered in bulk."""
     objection: Objection | None = known.get("objection")
     if objection is not None and objection.was_asked_for:
         return comments.answer_window(ctx, objection, window)
@@ -551,7 +605,7 @@ def answer_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], win
 
 
 def open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
-    """`/object` shows a menu of open proposals."""
+    """Reply to a bare `/object` with a menu of the caller's open polls, or None for an unknown caller."""
     if ctx.person.id is None:
         return None
     on_roll, _ = polls.open_for(ctx.tx, ctx.person.id)

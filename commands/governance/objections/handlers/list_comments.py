@@ -1,5 +1,8 @@
-"""Comments from mailing lists. Anybody can write any sender into an e-mail. So they say that they are not confirmed,
-and touch nothing that the person wrote themselves, until that person says that they are theirs."""
+"""Handlers for comments that arrive through a mailing list.
+
+The sender of an email can be forged. Such a comment is therefore marked as unconfirmed, and kept apart from
+the person's own comments, until they confirm it.
+"""
 
 from __future__ import annotations
 
@@ -24,23 +27,28 @@ from storage.session import UnitOfWork
 
 MAILED: Final = "objection.mailed"
 _PARAGRAPHS: Final = 20
-"""Of a comment to which more is added. Each longer text stays in the record."""
+"""Limit for appending to a comment, because every longer version stays in the audit log."""
 
 
 def add(ctx: CommandContext[UnitOfWork], event: CommentMailed) -> None:
-    """What they add while it waits for its answer stands below, if there is room. Raises CommandError."""
+    """Add an unconfirmed comment, or append to the sender's unanswered one if there is room.
+
+    Raises:
+        CommandError: The poll or the group does not accept the comment, or a quota is exhausted.
+    """
     tx, poll, text = ctx.tx, event.poll, guests.without_links(ctx, event.text)
     permissions.may_comment_on(ctx, poll)
     guests.must_be_welcome(ctx)
     participant = guests.own_number(ctx)
     earlier = objections.last_mailed(tx, poll.id, participant) if participant else None
-    longer = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
+    combined = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
     facts = {"poll": poll.short, "kind": ObjectionKind.COMMENT.value}
-    if earlier and 0 < len(longer) <= TEXT and longer.count("\n") < _PARAGRAPHS:
-        seq = audit.log_event(ctx, MAILED, earlier, facts, by=participant, text=longer)
+    if earlier and 0 < len(combined) <= TEXT and combined.count("\n") < _PARAGRAPHS:
+        seq = audit.log_event(ctx, MAILED, earlier, facts, by=participant, text=combined)
         objections.reword(tx, earlier.id, seq, "")
     else:
-        as_guest = replace(ctx, membership_or_none=None)  # No role makes more room for them.
+        # The sender is unverified, so their role must not raise the quota.
+        as_guest = replace(ctx, membership_or_none=None)
         comments.must_have_room(as_guest, poll, unconfirmed=True)
         participant = guests.take_part(ctx)
         number = short_ids.next_number(tx, poll.group_id, "objection")
@@ -67,6 +75,7 @@ def add(ctx: CommandContext[UnitOfWork], event: CommentMailed) -> None:
 
 
 def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmComment) -> Reply:
+    """Confirm that an emailed comment is the caller's, unless it has grown since they read it."""
     comment = command.objection
     permissions.require_can_confirm(ctx, comment)
     if command.seen not in ("", str(comment.text_seq)):

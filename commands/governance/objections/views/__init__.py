@@ -1,0 +1,1 @@
+"""Rendering of objections and public comments."""

@@ -1,4 +1,4 @@
-"""What objections look like: in the details of their poll, in the inbox, and to the person who did something."""
+"""Blocks, replies, inbox items and minutes lines for objections."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
 SHOWN = 3
-"""Objections in the details of a poll; a menu opens any of them."""
+"""Number of objections in a poll's details. A menu leads to the rest."""
 STATES: Mapping[ObjectionStatus, Text] = {
     ObjectionStatus.OPEN: Text("open", context="objection"),
     ObjectionStatus.ANSWERED: Text("answered"),
@@ -30,7 +30,7 @@ STATES: Mapping[ObjectionStatus, Text] = {
 
 
 def button(objection: Objection, label: LazyText, path: str) -> Button:
-    """A button of this very objection."""
+    """Return a button that runs the command `path` on an objection."""
     return blocks.make_button(label, path, objection.group_id, objection=objection.key)
 
 
@@ -39,24 +39,26 @@ def _of_its_poll(objection: Objection, label: LazyText, path: str, **values: str
 
 
 def mediator(objection: Objection) -> Button:
+    """Return the button that asks for a mediator for an objection."""
     return button(objection, Text("Ask a mediator"), "action mediate")
 
 
 def edit_own(objection: Objection) -> Button:
+    """Return the button with which an author edits their objection or comment."""
     return _of_its_poll(objection, Text("Edit"), "objection raise", kind=objection.kind)
 
 
 def says(objection: Objection) -> tuple[Button, ...]:
-    """What the person who raised it says to an answer."""
-    yes = button(objection, Text("Yes, resolved"), "objection accept")
-    return yes, button(objection, Text("No, keep it"), "objection keep")
+    """Return the buttons with which an author resolves or maintains an objection after a response."""
+    resolve_button = button(objection, Text("Yes, resolved"), "objection accept")
+    return resolve_button, button(objection, Text("No, keep it"), "objection keep")
 
 
-# In the details of the poll
+# Details
 
 
 def entry(objection: Objection) -> ListItem:
-    """For a page of its own, where nothing else says what it is about."""
+    """Return the entry that heads an objection's own page. Its title names the poll."""
     poll, question = Code(objection.poll), objection.question
     title, kind = Text("Objection to {poll}: {question}", poll=poll, question=question), Text("Objection")
     if objection.kind == ObjectionKind.COMMENT:
@@ -70,8 +72,10 @@ def entry(objection: Objection) -> ListItem:
 def shown(
     objection: Objection, supporters: Sequence[str], buttons: Sequence[Button], *, of_whole: bool
 ) -> tuple[Block, ...]:
-    """One objection with all that was said to it, and what this reader can do. `of_whole`: it stands among those to
-    other parts."""
+    """Render an objection with its remedy, supporters, response, status and buttons.
+
+    `show_item_number` is for lists that mix objections to different items.
+    """
     texts = [_voiced(objection, objection.poll_part if of_whole else "")]
     if objection.resolve:
         texts.append(_cure(text_or_erased(objection.resolve), objection.poll_part))
@@ -82,8 +86,8 @@ def shown(
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
     match ObjectionStatus(objection.state):
         case ObjectionStatus.OVERRULED:
-            name, why = name_or_erased(objection.ruler), text_or_erased(objection.ruling)
-            texts.append(Text("Overruled by {name}: {why}", name=name, why=why))
+            name, ruling = name_or_erased(objection.ruler), text_or_erased(objection.ruling)
+            texts.append(Text("Overruled by {name}: {why}", name=name, why=ruling))
         case ObjectionStatus.RESOLVED:
             texts.append(Text("Resolved."))
         case ObjectionStatus.WITHDRAWN:
@@ -98,43 +102,52 @@ def _cure(cure: LazyText, part: str) -> LazyText:
 
 
 def _voiced(objection: Objection, part: str) -> LazyText:
-    name, seat, reason = Bold(author(objection)), objection.stakeholder, text_or_erased(objection.text)
+    name, stakeholder, reason = Bold(author(objection)), objection.stakeholder, text_or_erased(objection.text)
     if objection.kind == ObjectionKind.COMMENT:
         return Text("{who} comments: {reason}", who=name, reason=reason)
     if part:
         return Text("{who} on part {part}: {reason}", who=name, part=part, reason=reason)
-    if not seat:
+    if not stakeholder:
         return Text("{who}: {reason}", who=name, reason=reason)
-    return Text("{who} ({seat}): {reason}", who=name, seat=StakeholderName(seat), reason=reason)
+    return Text("{who} ({seat}): {reason}", who=name, seat=StakeholderName(stakeholder), reason=reason)
 
 
 def answer_on_list(objection: Objection) -> tuple[Block, ...]:
+    """Render a comment followed by its response, for a mailing list."""
     name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
     wrote = Text("{who} wrote: {reason}", who=author(objection), reason=text_or_erased(objection.text))
     return Paragraph(wrote), Paragraph(Text("Answer from {name}: {reply}", name=name, reply=reply))
 
 
 def menu(objections: Sequence[Objection]) -> Select:
-    """Opens any of them."""
-    options = ((label(each), each.key) for each in objections)
+    """Return a menu that opens any of the given objections, of which there must be at least one."""
+    options = ((label(objection), objection.key) for objection in objections)
     return make_select(Text("All objections"), "objection show", objections[0].group_id, "objection", options)
 
 
 def label(objection: Objection) -> LazyText:
-    if part := objection.poll_part:
+    """Format an objection's item number, author and text as a menu label."""
+    if item_number := objection.poll_part:
         return Text(
-            "{part}, {who}: {reason}", part=part, who=author(objection), reason=text_or_erased(objection.text)
+            "{part}, {who}: {reason}",
+            part=item_number,
+            who=author(objection),
+            reason=text_or_erased(objection.text),
         )
     return Text("{who}: {reason}", who=author(objection), reason=text_or_erased(objection.text))
 
 
-# To the person who did it
+# Replies
 
 
 def posted(
     poll: Poll, kind: ObjectionKind, key: str, reason: str, resolve: str, answerer: str, *, is_no: bool
 ) -> tuple[Block, ...]:
-    """`answerer` is who is to answer it, if that is one person. `is_no`: it counts as a vote against the proposal."""
+    """Render the confirmation of an objection or comment, with buttons to edit and withdraw it.
+
+    `responder` is the name of the person who should respond, or "" for any facilitator. `counts_as_no` adds
+    that the objection counts as a vote against the proposal.
+    """
     text = is_posted(reason, answerer, kind)
     if kind is ObjectionKind.COMMENT:
         text = text if poll.asks_everybody else join_lines(text, Text("It does not block."))
@@ -147,16 +160,19 @@ def posted(
 
 
 def posted_without_name(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
+    """Render the confirmation of an anonymous objection, with the advice to vote as well."""
     saved = Text("Objection posted, without your name: “{reason}”", reason=reason)
     vote = Text("It is no vote. Vote, too: then nobody can guess who it was.")
     return Paragraph(join_lines(saved, vote)), ButtonRow((withdrawal(poll, key),))
 
 
 def withdrawal(poll: Poll, key: str) -> Button:
+    """Return the button that withdraws the objection with the given key."""
     return blocks.make_button(Text("Withdraw"), "objection withdraw", poll.group_id, objection=key)
 
 
 def is_posted(reason: str, answerer: str, kind: ObjectionKind = ObjectionKind.OBJECTION) -> LazyText:
+    """Format the confirmation of an objection or comment. An empty `responder` means any facilitator."""
     saved = Text("Objection posted: “{reason}”", reason=reason)
     if kind is ObjectionKind.COMMENT:
         saved = Text("Comment posted: “{reason}”", reason=reason)
@@ -166,7 +182,7 @@ def is_posted(reason: str, answerer: str, kind: ObjectionKind = ObjectionKind.OB
 
 
 def answered(objection: Objection, resolution: Resolution, reply: str) -> tuple[Block, ...]:
-    """A proposal that changes is changed next."""
+    """Render the confirmation of a response, with a button to edit the proposal if it is to change."""
     next_step = Text("{name} says if this resolves it.", name=author(objection))
     sent = Paragraph(join_lines(Text("Answer sent: “{reply}”", reply=reply), next_step))
     if resolution is Resolution.STAYS:
@@ -179,13 +195,14 @@ def _edit(objection: Objection) -> Button:
 
 
 def resolved(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
-    """`answers`: the buttons with which the person can vote now, and Undo."""
-    can_vote = any(each.path == VOTE for each in answers)
-    asks = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
-    return Paragraph(asks), Paragraph(text_or_erased(objection.text)), *_vote(answers)
+    """Render the confirmation that an objection is resolved, with any vote and undo buttons."""
+    can_vote = any(offered.path == VOTE for offered in answers)
+    prompt = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
+    return Paragraph(prompt), Paragraph(text_or_erased(objection.text)), *_vote(answers)
 
 
 def withdrawn(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
+    """Render the confirmation that an objection is withdrawn, with any vote and undo buttons."""
     return Paragraph(Text("Withdrawn.")), Paragraph(text_or_erased(objection.text)), *_vote(answers)
 
 
@@ -193,12 +210,12 @@ def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:
     return (ButtonRow(answers),) if answers else ()
 
 
-# What waits for somebody
+# Inbox items
 
 
 def _need(objection: Objection, text: LazyText, *buttons: Button) -> InboxItem:
-    listed = ListItem(objection.short, verbatim(objection.question), text, objection.closes_at)
-    return InboxItem(text, buttons, due=objection.closes_at, names=True, key=objection.key, page=listed)
+    list_item = ListItem(objection.short, verbatim(objection.question), text, objection.closes_at)
+    return InboxItem(text, buttons, due=objection.closes_at, names=True, key=objection.key, page=list_item)
 
 
 def _details(objection: Objection) -> Button:
@@ -206,7 +223,7 @@ def _details(objection: Objection) -> Button:
 
 
 def several_to_answer(whole: Poll, number: int) -> InboxItem:
-    """Objections to parts of one text are one thing."""
+    """Render a single inbox item for several unanswered objections to the items of one poll."""
     text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=number)
     show = poll_button(whole, Text("Show objections"), "poll show", part="objections")
     return InboxItem(
@@ -219,6 +236,7 @@ def several_to_answer(whole: Poll, number: int) -> InboxItem:
 
 
 def to_answer(objection: Objection) -> InboxItem:
+    """Render the inbox item that asks for a response to an objection or comment."""
     name, proposal = Bold(author(objection)), objection.question
     text = Text("{who} objects to “{proposal}”", who=name, proposal=proposal)
     if objection.kind == ObjectionKind.COMMENT:
@@ -230,55 +248,59 @@ def to_answer(objection: Objection) -> InboxItem:
 
 
 def from_list(comment: Objection, *, treats: bool) -> InboxItem:
-    """A comment from a mailing list. It keeps the outcome waiting."""
-    where = MessageRef.parse(comment.heard_at).channel.channel.partition("@")[0]
-    word = Text("{who}, on {list}:", who=author(comment), list=where)
-    text = join_lines(with_label(word, text_or_erased(comment.text)), verbatim(comment.question))
-    treat = button(comment, Text("Treat as objection"), "objection treat")
+    """Render the inbox item that asks for a response to a comment from a mailing list.
+
+    The poll's outcome cannot be determined until the comment has a response.
+    """
+    list_name = MessageRef.parse(comment.heard_at).channel.channel.partition("@")[0]
+    label = Text("{who}, on {list}:", who=author(comment), list=list_name)
+    text = join_lines(with_label(label, text_or_erased(comment.text)), verbatim(comment.question))
+    escalate = button(comment, Text("Treat as objection"), "objection treat")
     answer = button(comment, Text("Answer"), "objection answer")
-    return _need(comment, text, answer, *((treat,) if treats else ()))
+    return _need(comment, text, answer, *((escalate,) if treats else ()))
 
 
 def to_resolve(objection: Objection) -> InboxItem:
-    word = Text("{name} answered your objection:", name=name_or_erased(objection.answerer))
+    """Render the inbox item that asks an author whether the response resolves their objection."""
+    label = Text("{name} answered your objection:", name=name_or_erased(objection.answerer))
     if objection.kind == ObjectionKind.COMMENT:
-        word = Text("{name} answered your comment:", name=name_or_erased(objection.answerer))
+        label = Text("{name} answered your comment:", name=name_or_erased(objection.answerer))
     if objection.unconfirmed:
-        word = Text(
+        label = Text(
             "{name} answered what came by e-mail in your name:", name=name_or_erased(objection.answerer)
         )
-    asks = Text("The proposal stays as it is. Does this resolve it?")
+    prompt = Text("The proposal stays as it is. Does this resolve it?")
     if objection.resolution == Resolution.CHANGES:
-        asks = Text("The proposal changes. Does this resolve it?")
+        prompt = Text("The proposal changes. Does this resolve it?")
     return _need(
-        objection, join_lines(with_label(word, text_or_erased(objection.answer)), asks), *says(objection)
+        objection, join_lines(with_label(label, text_or_erased(objection.answer)), prompt), *says(objection)
     )
 
 
 def to_change(objection: Objection) -> InboxItem:
-    """To the person who promised that the proposal changes, and has not edited it yet."""
-    word = Bold(Text("{name} agrees to your change.", name=author(objection)))
-    text = Text("{word} Please edit the proposal: “{proposal}”", word=word, proposal=objection.question)
+    """Render the inbox item that reminds a responder to make the change that they promised."""
+    label = Bold(Text("{name} agrees to your change.", name=author(objection)))
+    text = Text("{word} Please edit the proposal: “{proposal}”", word=label, proposal=objection.question)
     return _need(objection, text, _edit(objection), _details(objection))
 
 
 def overruled(objection: Objection) -> InboxItem:
-    """To the person who raised it."""
-    word = Text("{name} overruled your objection:", name=name_or_erased(objection.ruler))
-    return _need(objection, with_label(word, text_or_erased(objection.ruling)), _details(objection))
+    """Render the inbox item that tells an author that their objection was overruled, and why."""
+    label = Text("{name} overruled your objection:", name=name_or_erased(objection.ruler))
+    return _need(objection, with_label(label, text_or_erased(objection.ruling)), _details(objection))
 
 
 def without_support(objection: Objection) -> InboxItem:
-    """To somebody who supports an objection that is not open any more."""
-    word = Bold(Text("{name} no longer objects.", name=author(objection)))
-    text = Text("{word} You supported this: {reason}", word=word, reason=text_or_erased(objection.text))
+    """Render the inbox item that tells a supporter that an objection has ended, so they can raise their own."""
+    label = Bold(Text("{name} no longer objects.", name=author(objection)))
+    text = Text("{word} You supported this: {reason}", word=label, reason=text_or_erased(objection.text))
     return _need(
         objection, text, _of_its_poll(objection, Text("Object"), "objection raise"), _details(objection)
     )
 
 
 def unanswered(question: str, names: Sequence[LazyText]) -> LazyText:
-    """To coordinators, about the objections to one proposal."""
+    """Format a line that names the authors of a proposal's unanswered objections."""
     return Plural(
         "{names} waits for an answer to an objection: {question}",
         "{names} wait for an answer to an objection: {question}",
@@ -288,27 +310,32 @@ def unanswered(question: str, names: Sequence[LazyText]) -> LazyText:
     )
 
 
-# For meetings
+# Agendas and minutes
 
 
 def how_many_wait(number: int) -> LazyText:
+    """Format the number of objections that are awaiting a response."""
     return Plural("{n} objection waits for an answer.", "{n} objections wait for an answer.", n=number)
 
 
 def was_raised(objection: Objection) -> LazyText:
+    """Format the line in the minutes for a new objection."""
     return Text("{name} objects: {reason}", name=author(objection), reason=text_or_erased(objection.text))
 
 
 def was_answered(objection: Objection) -> LazyText:
+    """Format the line in the minutes for a response to an objection."""
     name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
     return Text("{name} answered an objection: {reply}", name=name, reply=reply)
 
 
 def was_resolved(objection: Objection) -> LazyText:
+    """Format the line in the minutes for a resolved objection."""
     return Text("For {name}, that resolves it.", name=author(objection))
 
 
 def was_overruled(objection: Objection) -> LazyText:
+    """Format the line in the minutes for an overruled objection."""
     return Text(
         "Overruled by {name}: {why}",
         name=name_or_erased(objection.ruler),

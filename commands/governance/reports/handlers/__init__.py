@@ -1,0 +1,1 @@
+"""Command handlers and statistics for reports."""

@@ -1,4 +1,4 @@
-"""A report is read: in a chat, on its page, and as text to copy."""
+"""Handlers that show a report in a chat, on the web, or as text to copy."""
 
 from __future__ import annotations
 
@@ -38,38 +38,42 @@ from storage.groups import groups
 from storage.session import UnitOfWork
 
 LATELY: Final = timedelta(days=91)
-"""Of so long the balance tells, unless somebody names a time."""
+"""The period that the stakeholder balance covers unless one is given."""
 MOST_LABELS: Final = 100
-"""On a page, and in a text to copy."""
+"""Maximum number of labels on the web page and in the text to copy."""
 AT_ONCE: Final = 30
-"""Lines of one piece to copy."""
+"""Lines in each block of the text to copy."""
 MOST_COPIED: Final = 40
-"""Decisions and consultations in a text to copy, in a chat."""
+"""Maximum number of decisions and consultations in the text to copy, in a chat."""
 MAX_POWER_USES = 10
 MOST_WRITTEN: Final = 200
-"""Reports among which those of a period are looked for."""
+"""Number of recent submissions that are searched for the one on a given period."""
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    """Show the report for a period, by default the current year.
+
+    With `plain`, the reply is text to copy that contains only what outsiders may see.
+    """
     tx, group = ctx.tx, ctx.group
     period = period_of(ctx, command.period or str(to_local_date(ctx.now, group.zone).year))
-    is_outside = ctx.is_outside or command.plain  # The text is copied for others.
+    is_outside = ctx.is_outside or command.plain  # Copied text is meant for people outside the group.
     context = statistics.context_of(
         ctx.registry, tx, group, period, ctx.now, is_outside=is_outside, begins=ctx.begins
     )
-    every = [written(tx, group.id, each) for each in reports.sent(tx, group.id, ctx.begins, MOST_WRITTEN)]
-    own = next((each for each in every if each.period == period), None)
+    submissions = [written(tx, group.id, row) for row in reports.sent(tx, group.id, ctx.begins, MOST_WRITTEN)]
+    submission = next((candidate for candidate in submissions if candidate.period == period), None)
     numbers = Paragraph(join_lines(*statistics.summary(context)))
-    by_label, notes = statistics.by_label(context), [*_notes(ctx, period, own)]
-    answers = tuple(views.answers(own)) if own else ()
+    by_label, notes = statistics.by_label(context), [*_notes(ctx, period, submission)]
+    answers = tuple(views.answers(submission)) if submission else ()
     if command.plain:
-        told = (numbers, *answers, *views.labels(by_label, context.until, MOST_LABELS))
-        texts = [block.text for block in told if isinstance(block, Paragraph)]
-        listed = [*_listed(context)]
-        if not ctx.is_page and (more := len(listed[MOST_COPIED:])):
-            listed[MOST_COPIED:] = (Text("and {k} more", k=more),)
+        sections = (numbers, *answers, *views.labels(by_label, context.until, MOST_LABELS))
+        texts = [block.text for block in sections if isinstance(block, Paragraph)]
+        lines = [*_listed(context)]
+        if not ctx.is_page and (more := len(lines[MOST_COPIED:])):
+            lines[MOST_COPIED:] = (Text("and {k} more", k=more),)
             notes.append(Text("To copy all, choose a shorter time, or open the report on the web."))
-        copied = [views.title(group, period), *texts, *listed, *notes]
+        copied = [views.title(group, period), *texts, *lines, *notes]
         pieces = (copied[start : start + AT_ONCE] for start in range(0, len(copied), AT_ONCE))
         return Reply(tuple(Quote(join_lines(*piece), copied=True) for piece in pieces))
     blocks: list[Block] = [Heading(views.title(group, period)), numbers, *answers]
@@ -80,36 +84,36 @@ def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     if ctx.membership_or_none is not None:
         blocks += _render_power_uses(ctx, context)
     blocks.append(ButtonRow(tuple(_buttons(ctx, period))))
-    if others := _others(ctx, period, every) if ctx.is_page or not command.period else ():
+    if others := _others(ctx, period, submissions) if ctx.is_page or not command.period else ():
         blocks += Heading(Text("Other reports")), ButtonRow(others)
     blocks += (Footnote(join_lines(*notes)),) if notes else ()
-    if not ctx.is_page or ".." in str(period):  # Other days have no address.
+    if not ctx.is_page or ".." in str(period):  # An arbitrary date range has no URL of its own.
         return Reply(tuple(blocks))
     day = min(period.ends(group.zone) - timedelta(seconds=1), ctx.now)
-    entry = ListItem(str(period), views.title(group, period), numbers.text, day, kind=Text("Report"))
-    return Reply(tuple(blocks), entry=entry)
+    list_item = ListItem(str(period), views.title(group, period), numbers.text, day, kind=Text("Report"))
+    return Reply(tuple(blocks), entry=list_item)
 
 
 def _render_power_uses(ctx: CommandContext[UnitOfWork], context: statistics.Context) -> Iterable[Block]:
-    """Render who used a power over whom, and when. In a chat only the latest uses are listed."""
-    uses = [deed for deed in statistics.list_power_uses(context) if deed.subject.startswith("#")]
-    if not uses:
+    """Yield a table of the privileged acts that affected members. A chat shows only the latest."""
+    acts = [act for act in statistics.list_power_uses(context) if act.subject.startswith("#")]
+    if not acts:
         return
-    names, shown = audit.names(ctx.tx, ctx.group.id), uses if ctx.is_page else uses[-MAX_POWER_USES:]
+    names, shown = audit.names(ctx.tx, ctx.group.id), acts if ctx.is_page else acts[-MAX_POWER_USES:]
     yield Heading(Text("Use of powers"))
     yield Table(
         (Text("When"), Text("What"), Text("Who"), Text("Whom")),
         tuple(
             (
-                Text("{day}", day=ShortDay(deed.at)),
-                ctx.registry.entries[deed.kind],
-                name_or_erased(names.get(deed.by, "")),
-                name_or_erased(names.get(int(deed.subject[1:]), "")),
+                Text("{day}", day=ShortDay(act.at)),
+                ctx.registry.entries[act.kind],
+                name_or_erased(names.get(act.by, "")),
+                name_or_erased(names.get(int(act.subject[1:]), "")),
             )
-            for deed in shown
+            for act in shown
         ),
     )
-    if earlier := len(uses) - len(shown):
+    if earlier := len(acts) - len(shown):
         text = Plural(
             "{n} earlier use is in {record}.",
             "{n} earlier uses are in {record}.",
@@ -122,26 +126,29 @@ def _render_power_uses(ctx: CommandContext[UnitOfWork], context: statistics.Cont
 def _notes(
     ctx: CommandContext[UnitOfWork], period: ReportingPeriod, own: Written | None
 ) -> Iterable[LazyText]:
-    zone = ctx.group.zone
+    timezone = ctx.group.zone
     if own is not None:
-        yield views.sent_by(own, zone)
-    if period.ends(zone) > ctx.now:
-        yield views.not_over(ctx.now, zone)
-    began = groups.get_row(ctx.tx, ctx.group.id).created_at
-    if ctx.begins > max(period.begins(zone), began):
-        yield Text("This counts only what began since {day}.", day=ShortDay(ctx.begins, zone))
+        yield views.sent_by(own, timezone)
+    if period.ends(timezone) > ctx.now:
+        yield views.not_over(ctx.now, timezone)
+    created_at = groups.get_row(ctx.tx, ctx.group.id).created_at
+    if ctx.begins > max(period.begins(timezone), created_at):
+        yield Text("This counts only what began since {day}.", day=ShortDay(ctx.begins, timezone))
 
 
 def _listed(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText]:
-    """Each decision and each consultation in one line."""
-    for each in statistics.items(context, SummarySection.CARRIED_OUT):
+    """Yield one line for each decision and each consultation."""
+    for item in statistics.items(context, SummarySection.CARRIED_OUT):
         yield Text(
-            "{id} {question} {result}", id=each.about, question=end_sentence(each.title), result=each.text
+            "{id} {question} {result}", id=item.about, question=end_sentence(item.title), result=item.text
         )
-    for heard in statistics.consultations(context):
-        result = views.said_and_done(heard)
+    for consultation in statistics.consultations(context):
+        result = views.said_and_done(consultation)
         yield Text(
-            "{id} {question} {result}", id=heard.short, question=end_sentence(heard.question), result=result
+            "{id} {question} {result}",
+            id=consultation.short,
+            question=end_sentence(consultation.question),
+            result=result,
         )
 
 
@@ -169,24 +176,28 @@ def _buttons(ctx: CommandContext[UnitOfWork], period: ReportingPeriod) -> Iterab
 def _others(
     ctx: CommandContext[UnitOfWork], period: ReportingPeriod, every: list[Written]
 ) -> tuple[Button, ...]:
-    """This year and quarter, the ones before, and what people wrote. A page has room for more of these."""
+    """List buttons for the current and previous quarter and year, and for submitted reports."""
     group = ctx.group
-    today, began = (
+    today, created_at = (
         to_local_date(ctx.now, group.zone),
         max(ctx.begins, groups.get_row(ctx.tx, group.id).created_at),
     )
-    usual = (ReportingPeriod.of_months(today, months, back) for months in (3, 12) for back in (0, 1))
-    periods = dict.fromkeys((*usual, *(each.period for each in every)))
-    known = [each for each in periods if each != period and each.ends(group.zone) > began]
-    return tuple(views.read(group, each) for each in known[: 40 if ctx.is_page else 5])
+    standard = (
+        ReportingPeriod.of_months(today, months, periods_ago) for months in (3, 12) for periods_ago in (0, 1)
+    )
+    periods = dict.fromkeys((*standard, *(submission.period for submission in every)))
+    available = [
+        candidate for candidate in periods if candidate != period and candidate.ends(group.zone) > created_at
+    ]
+    return tuple(views.read(group, candidate) for candidate in available[: 40 if ctx.is_page else 5])
 
 
 def _stakeholders(ctx: CommandContext[UnitOfWork]) -> list[str]:
-    return [each.name for each in groups.list_open_stakeholders(ctx.tx, ctx.group.id)]
+    return [stakeholder.name for stakeholder in groups.list_open_stakeholders(ctx.tx, ctx.group.id)]
 
 
 def balance(ctx: CommandContext[UnitOfWork], command: Balance) -> Reply:
-    """One part of the report."""
+    """Show each stakeholder group's share of the activity in a period, by default the last three months."""
     group = ctx.group
     period, title = (
         ReportingPeriod(to_local_date(ctx.now - LATELY, group.zone), to_local_date(ctx.now, group.zone)),
@@ -198,13 +209,13 @@ def balance(ctx: CommandContext[UnitOfWork], command: Balance) -> Reply:
     shares = statistics.shares(
         statistics.context_of(ctx.registry, ctx.tx, group, period, ctx.now, is_outside=False)
     )
-    whole = ButtonRow((views.read(group, period, Text("Whole report")),))
+    full_report = ButtonRow((views.read(group, period, Text("Whole report")),))
     return Reply(
-        (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(ctx), shares), whole)
+        (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(ctx), shares), full_report)
     )
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """The way to the report of this year, which leads to all others."""
+    """Yield the button on the group's page that opens this year's report, which links to the others."""
     year = ReportingPeriod.of_months(to_local_date(ctx.now, ctx.group.zone), 12)
     yield ButtonRow((views.read(ctx.group, year, Text("Report for {year}", year=str(year))),))

@@ -1,5 +1,7 @@
-"""Counts what happened in a period. Nobody writes these numbers, and members, the public and a receiver read them from
-this one place."""
+"""The statistics of a reporting period.
+
+They are computed rather than entered, and members, the public and the recipient all get them from this module.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +36,7 @@ from storage.session import UnitOfWork
 
 Context = SummaryContext[UnitOfWork]
 TERMS_AHEAD: Final = timedelta(days=93)
-"""A report names the terms that end in the quarter after it."""
+"""A report mentions the terms of office that end within a quarter after its period."""
 
 
 def context_of(
@@ -47,9 +49,12 @@ def context_of(
     is_outside: bool,
     begins: datetime = ALWAYS,
 ) -> Context:
-    """Its last moment is `at` at the latest."""
+    """Return the summary context for a reporting period, cut off at `now` if it has not ended.
+
+    `is_outside` restricts it to what non-members may see. Anything that began before `visible_from` is left out.
+    """
     since, until = (
-        each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone))
+        bound - datetime.resolution for bound in (period.begins(group.zone), period.ends(group.zone))
     )
     return SummaryContext(
         registry=registry,
@@ -69,12 +74,12 @@ def _span(context: Context) -> tuple[UnitOfWork, int, datetime, datetime, dateti
 
 
 def items(context: Context, section: SummarySection) -> list[SummaryItem]:
-    """What all features tell, in their order."""
+    """List the summary items that all features contribute to a section, in feature order."""
     return context.registry.list_summary_items(section, context)
 
 
 def summary(context: Context) -> list[LazyText]:
-    """The numbers, a line for each subject. It names no person and no question."""
+    """List a report's key figures, one line per subject. They name no person and no poll question."""
     numbers = (
         views.voted(_turnout(context)),
         views.objections(reports.objections(*_span(context))),
@@ -87,85 +92,104 @@ def summary(context: Context) -> list[LazyText]:
 
 
 def _next_terms(context: Context) -> list[datetime]:
-    """The end of each term that ends next, if that is soon. An old report says nothing of today's terms."""
-    ends = (seat.term_until for seat in memberships.with_term(context.tx, context.group.id))
+    """List the end time of each term of office that ends next, if that is within the horizon.
+
+    A report on an old period therefore says nothing about current terms.
+    """
+    ends = (membership.term_until for membership in memberships.with_term(context.tx, context.group.id))
     soon = [end for end in ends if end is not None and context.now < end <= context.until + TERMS_AHEAD]
     return [end for end in soon if end == soon[0]]
 
 
 def _turnout(context: Context) -> list[Turnout]:
-    """By stakeholder group, in the polls that closed. Outside the group, small ones are counted together: their number
-    would tell how often one person voted."""
-    voted, could, people = Counter[str](), Counter[str](), Counter[str]()
+    """Return the turnout by stakeholder group in the polls that closed in the period.
+
+    For outsiders, small groups are merged, because their figures would reveal how often one person voted.
+    """
+    voted, eligible, min_size = Counter[str](), Counter[str](), Counter[str]()
     for row in closed.closed_between(*_span(context)):
         result = results.get_outcome(context.tx, row, public=context.is_outside).result
         for line in (result.lines or (result.overall,)) if result else ():
             name = line.stakeholder or ""
             voted[name] += line.voted
-            could[name] += line.seats
-            people[name] = min(people[name] or line.seats, line.seats or people[name])
-    names = [name for name in could if could[name]]
-    together: list[str] = [name for name in names if not name]
+            eligible[name] += line.seats
+            min_size[name] = min(min_size[name] or line.seats, line.seats or min_size[name])
+    names = [name for name in eligible if eligible[name]]
+    merged: list[str] = [name for name in names if not name]
     if context.is_outside:
-        by_size = sorted(names, key=people.__getitem__)
-        together += by_size[: results.how_many_joined([people[name] for name in by_size])]
-    alone = [Turnout(name, voted[name], could[name]) for name in names if name not in together]
-    others = Turnout("", sum(voted[name] for name in {*together}), sum(could[name] for name in {*together}))
-    return [*alone, others] if together else alone
+        by_size = sorted(names, key=min_size.__getitem__)
+        merged += by_size[: results.how_many_joined([min_size[name] for name in by_size])]
+    separate = [Turnout(name, voted[name], eligible[name]) for name in names if name not in merged]
+    others = Turnout("", sum(voted[name] for name in {*merged}), sum(eligible[name] for name in {*merged}))
+    return [*separate, others] if merged else separate
 
 
 def list_power_uses(context: Context) -> list[reports.Deed]:
-    """List the uses of power in the period, oldest first. What was taken back in the same period does not count."""
-    powers = _get_powers(context)
+    """List the period's privileged acts, oldest first, except those undone within the period."""
+    definitions = _get_powers(context)
     hidden = audit.hidden(context.tx, context.group.id, context.begins)
-    used: list[reports.Deed] = []
-    for deed in reports.deeds(
-        context.tx, context.group.id, max(context.since, context.begins), context.until
-    ):
-        if deed.kind in powers and (deed.subject not in hidden or deed.subject.startswith("#")):
-            used.append(deed)
+    acts: list[reports.Deed] = []
+    for act in reports.deeds(context.tx, context.group.id, max(context.since, context.begins), context.until):
+        if act.kind in definitions and (act.subject not in hidden or act.subject.startswith("#")):
+            acts.append(act)
         elif undone := [
-            each for each in used if each.subject == deed.subject and powers[each.kind].undone_by == deed.kind
+            earlier
+            for earlier in acts
+            if earlier.subject == act.subject and definitions[earlier.kind].undone_by == act.kind
         ]:
-            used.remove(undone[-1])
-    return used
+            acts.remove(undone[-1])
+    return acts
 
 
 def _get_powers(context: Context) -> dict[str, PrivilegedAct]:
-    return {kind: power for feature in context.registry.features for kind, power in feature.powers.items()}
+    return {
+        kind: definition
+        for feature in context.registry.features
+        for kind, definition in feature.powers.items()
+    }
 
 
 def _powers(context: Context) -> Iterable[LazyText]:
-    often = Counter(deed.kind for deed in list_power_uses(context))
-    return (power.words(often[kind]) for kind, power in _get_powers(context).items() if often[kind])
+    counts = Counter(act.kind for act in list_power_uses(context))
+    return (
+        definition.words(counts[kind]) for kind, definition in _get_powers(context).items() if counts[kind]
+    )
 
 
 def consultations(context: Context) -> list[Heard]:
-    """Their comments and answers as they are now: answers often come after the end of a period."""
+    """List the period's public comment polls with their current counts.
+
+    The counts are not cut off at the end of the period, because responses often come later.
+    """
     tx = context.tx
     return [
-        Heard(f"P-{each.number}", each.question, comments.heard(tx, each.id), comments.changing(tx, each.id))
-        for each in reports.consultations(*_span(context))
+        Heard(f"P-{poll.number}", poll.question, comments.heard(tx, poll.id), comments.changing(tx, poll.id))
+        for poll in reports.consultations(*_span(context))
     ]
 
 
 def by_label(context: Context) -> list[list[ActionView]]:
-    """The actions of each label as they were at the end, without cancelled ones. Capitals and accents do not matter."""
-    steps: dict[int, list[ActionItemEvent]] = {}
-    for step in reports.labelled_steps(*_span(context)):
-        steps.setdefault(step.number, []).append(step)
-    found: dict[str, list[ActionView]] = {}
-    for now in reports.labelled_actions(*_span(context)):
-        action = as_it_was(now, steps.get(now.number, ()), context.until)
-        if action.ended_at is None or (action.state == "done" and action.ended_at > context.since):
-            found.setdefault(action.line_folded, []).append(action)
+    """Return labelled action items as they were at the end of the period, grouped by label.
+
+    Cancelled items and those completed before the period are left out. Labels ignore case and accents.
+    """
+    events: dict[int, list[ActionItemEvent]] = {}
+    for event in reports.labelled_steps(*_span(context)):
+        events.setdefault(event.number, []).append(event)
+    by_label: dict[str, list[ActionView]] = {}
+    for current in reports.labelled_actions(*_span(context)):
+        action_item = as_it_was(current, events.get(current.number, ()), context.until)
+        if action_item.ended_at is None or (
+            action_item.state == "done" and action_item.ended_at > context.since
+        ):
+            by_label.setdefault(action_item.line_folded, []).append(action_item)
     in_order = sorted(
-        found, key=lambda label: re.sub("[0-9]+", lambda number: number[0].zfill(9), label)
-    )  # C2, C10
-    return [found[label] for label in in_order]
+        by_label, key=lambda label: re.sub("[0-9]+", lambda number: number[0].zfill(9), label)
+    )  # Padding the numbers sorts C2 before C10.
+    return [by_label[label] for label in in_order]
 
 
 def shares(context: Context) -> list[StakeholderShare]:
-    """How each thing was shared between the stakeholder groups. Only members read that."""
-    tellers = context.registry.get_hooks(hooks.stakeholder_shares)
-    return [share for tell in tellers for share in tell(context) if any(share.counts.values())]
+    """List how each activity was divided among the stakeholder groups. This is for members only."""
+    providers = context.registry.get_hooks(hooks.stakeholder_shares)
+    return [share for provider in providers for share in provider(context) if any(share.counts.values())]

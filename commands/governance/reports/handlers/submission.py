@@ -1,4 +1,4 @@
-"""Somebody waits for a report: how often it is due, who is asked for it, and where it goes."""
+"""Handlers that schedule and submit reports."""
 
 from __future__ import annotations
 
@@ -45,51 +45,53 @@ from storage.integrations.recipients import RecipientKind
 from storage.session import UnitOfWork
 
 AGAIN: Final = timedelta(days=7)
-"""A report that is late is asked for so often."""
+"""Time between reminders about an overdue report."""
 MOST_A_DAY: Final = 3
-"""Reports of one group. Others read them, who are not in it."""
+"""Limit per group, because reports reach people outside it."""
 LONGEST_QUESTION, LONGEST_LABEL = 140, 45
-"""Characters. On Discord a question goes on below its field, where there is room for 100 more."""
+"""Limits in characters. On Discord, a long question continues in its field's hint, which holds 100 more."""
 _NONE: Final = keyword_set("nobody, none, no one, no, nothing")
 
 
-# Set up
+# Scheduling
 
 
 def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
+    """Set the report frequency, the recipient and their questions, and schedule the next request."""
     tx, group, rule, before = (
         ctx.tx,
         ctx.group,
         RULES[command.every],
         find_report_schedule(ctx.tx, ctx.group.id),
     )
-    # The window shows what there is, so an empty field there takes it away. A line keeps what it does not name.
+    # The form is prefilled, so an empty field removes the value. A typed command keeps the values that it
+    # omits.
     kept = None if ctx.request.source is RequestSource.FORM else before
-    receiver = kept.sent_to if kept else ""
+    recipient = kept.sent_to if kept else ""
     if command.receiver is not None:
-        receiver = _read_receiver(ctx, command.receiver, before.sent_to if before else "")
+        recipient = _read_receiver(ctx, command.receiver, before.sent_to if before else "")
     questions = (
         (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
     )
     require_change(
         (before.rule, before.sent_to, before.questions) if before else ("", "", ""),
-        (rule, receiver, questions),
+        (rule, recipient, questions),
     )
-    running = get_current_period(rule, ctx.now, group.zone)
-    due_at = running.ends(group.zone) if rule else None
-    goes_on = before is not None and before.rule and rule  # What has no report yet is not forgotten.
-    is_new_receiver = before is None or before.sent_to != receiver
-    settings = before or schedules.add(tx, ctx.generate_key(), group.id, AUDIENCE, rule, ctx.now, due_at)
-    settings.rule, settings.starts_at, settings.due_at = rule, ctx.now, due_at
-    settings.sent_to, settings.questions = receiver, questions
-    if not goes_on:
-        settings.told_from = settings.told_at = running.begins(group.zone)
-    if is_new_receiver:
-        recipients.set_owner(tx, RecipientKind.REPORT, settings.key, ctx.membership.number)
+    current_period = get_current_period(rule, ctx.now, group.zone)
+    due_at = current_period.ends(group.zone) if rule else None
+    was_active = before is not None and before.rule and rule  # A period that still needs a report stays due.
+    is_new_recipient = before is None or before.sent_to != recipient
+    schedule = before or schedules.add(tx, ctx.generate_key(), group.id, AUDIENCE, rule, ctx.now, due_at)
+    schedule.rule, schedule.starts_at, schedule.due_at = rule, ctx.now, due_at
+    schedule.sent_to, schedule.questions = recipient, questions
+    if not was_active:
+        schedule.told_from = schedule.told_at = current_period.begins(group.zone)
+    if is_new_recipient:
+        recipients.set_owner(tx, RecipientKind.REPORT, schedule.key, ctx.membership.number)
     schedule_report_job(
-        tx, settings.key, due_at, ctx.now + AGAIN if settings.told_from < settings.told_at else None
+        tx, schedule.key, due_at, ctx.now + AGAIN if schedule.told_from < schedule.told_at else None
     )
-    name = get_recipient_name(tx, receiver)
+    name = get_recipient_name(tx, recipient)
     texts = {"receiver": name, "questions": questions}
     audit.append_entry(
         tx,
@@ -104,7 +106,11 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
 
 
 def _read_receiver(ctx: CommandContext[UnitOfWork], typed: str, before: str) -> str:
-    """An e-mail address, the key of a group, or nothing. Raises CommandError."""
+    """Return the recipient as an email address or a group key, or "" for none.
+
+    Raises:
+        CommandError: The group is unknown or unrelated, the address is invalid, or email is not set up.
+    """
     if typed.casefold() in _NONE:
         return ""
     if typed == get_recipient_name(ctx.tx, before):
@@ -112,9 +118,10 @@ def _read_receiver(ctx: CommandContext[UnitOfWork], typed: str, before: str) -> 
     if "@" not in typed.lstrip("@"):
         try:
             other: OtherGroup = ctx.registry.entities["other group"].find(ctx, typed, False)
-        except CommandError as refusal:
-            raise invalid_argument("receiver", refusal.text) from None
-        if not other.is_close:  # It goes to their channel, which is not for strangers.
+        except CommandError as error:
+            raise invalid_argument("receiver", error.text) from None
+        # Reports are posted in the other group's channel, which unrelated groups must not reach.
+        if not other.is_close:
             text = Text(
                 "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
             )
@@ -133,39 +140,44 @@ def _read_receiver(ctx: CommandContext[UnitOfWork], typed: str, before: str) -> 
 
 
 def _read_questions(typed: str) -> str:
-    """One per line. Raises CommandError."""
-    given = typed.splitlines() if "\n" in typed else split_list(typed) if "|" in typed else (typed,)
+    """Return the questions one per line, without list markers.
+
+    Raises:
+        CommandError: There are too many, or one is too long.
+    """
+    lines = typed.splitlines() if "\n" in typed else split_list(typed) if "|" in typed else (typed,)
     questions = [
-        text for each in given if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(each.split())))
+        text for line in lines if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(line.split())))
     ]
     if len(questions) > len(ANSWERS):
         raise invalid_argument("questions", Text("There is room for {n} questions.", n=len(ANSWERS)))
-    if any(len(each) > LONGEST_QUESTION for each in questions):
+    if any(len(question) > LONGEST_QUESTION for question in questions):
         raise invalid_argument("questions", Text("A question can have {n} characters.", n=LONGEST_QUESTION))
     return "" if typed.strip().casefold() in _NONE else "\n".join(questions)
 
 
 def settings_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    settings = find_report_schedule(ctx.tx, ctx.group.id)
-    if settings is None:
+    """Prefill the form with the current report schedule."""
+    schedule = find_report_schedule(ctx.tx, ctx.group.id)
+    if schedule is None:
         return form.filled({"every": Every.NEVER})
-    every = next(every for every, rule in RULES.items() if rule == settings.rule)
-    receiver = get_recipient_name(ctx.tx, settings.sent_to)
-    return form.filled({"every": every, "receiver": receiver, "questions": settings.questions})
+    frequency = next(frequency for frequency, rule in RULES.items() if rule == schedule.rule)
+    recipient = get_recipient_name(ctx.tx, schedule.sent_to)
+    return form.filled({"every": frequency, "receiver": recipient, "questions": schedule.questions})
 
 
 def schedule_report_job(tx: UnitOfWork, key: str, *moments: datetime | None) -> None:
-    """At the first of these."""
+    """Replace a schedule's pending job with one at the earliest of the given times, ignoring None."""
     outbox.cancel_jobs(tx, REPORT_DUE_JOB, key)
     if first := min(filter(None, moments), default=None):
         outbox.schedule_job(tx, REPORT_DUE_JOB, key, first)
 
 
-# Written
+# Submitting
 
 
 def _period_to_write(ctx: CommandContext[UnitOfWork], typed: str, settings: Digest | None) -> ReportingPeriod:
-    """Unless somebody names one, that which is owed, or else the one that runs."""
+    """Return the period that was named, or else the unreported one, or else the current one."""
     if typed:
         return period_of(ctx, typed)
     return find_overdue_period(settings, ctx.group.zone) or get_current_period(
@@ -178,7 +190,7 @@ def _mark(questions: str) -> str:
 
 
 def _label(question: str, *, is_page: bool) -> tuple[LazyText, LazyText | None]:
-    """The label of its field, and what goes on below."""
+    """Split a question into a field label and, if it is too long for a chat form, a hint with the rest."""
     if is_page or len(question) <= LONGEST_LABEL:
         return verbatim(question), None
     end = max(question.rfind(" ", 0, LONGEST_LABEL), len(question) - 99, 1)
@@ -186,19 +198,21 @@ def _label(question: str, *, is_page: bool) -> tuple[LazyText, LazyText | None]:
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """A field for each question of the receiver."""
-    settings = find_report_schedule(ctx.tx, ctx.group.id)
-    _require_not_paused(ctx, settings)
-    period = _period_to_write(ctx, known.get("period", ""), settings)
-    asked, receiver = (
-        (settings.questions, get_recipient_name(ctx.tx, settings.sent_to)) if settings else ("", "")
+    """Give the submission form a field for each of the recipient's questions."""
+    schedule = find_report_schedule(ctx.tx, ctx.group.id)
+    _require_not_paused(ctx, schedule)
+    period = _period_to_write(ctx, known.get("period", ""), schedule)
+    question_text, recipient = (
+        (schedule.questions, get_recipient_name(ctx.tx, schedule.sent_to)) if schedule else ("", "")
     )
-    questions, shown = asked.splitlines(), {field.name: field for field in form.fields}
+    questions, shown = question_text.splitlines(), {field.name: field for field in form.fields}
     texts = [
         views.title(ctx.group, period),
-        views.goes_to(receiver, is_public=ctx.group.public_from is not None),
+        views.goes_to(recipient, is_public=ctx.group.public_from is not None),
     ]
-    labels = [_label(each, is_page=ctx.tx.capabilities.get(ctx.account).has_pages) for each in questions]
+    labels = [
+        _label(question, is_page=ctx.tx.capabilities.get(ctx.account).has_pages) for question in questions
+    ]
     fields = tuple(
         FormField(
             name,
@@ -215,51 +229,60 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         )
     )
     return replace(
-        form, question=join_lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),)
+        form,
+        question=join_lines(*texts),
+        fields=fields,
+        carries=(("asked", f"{period} {_mark(question_text)}"),),
     )
 
 
 def write(ctx: CommandContext[UnitOfWork], command: Write) -> Reply:
-    tx, group, settings = ctx.tx, ctx.group, find_report_schedule(ctx.tx, ctx.group.id)
-    _require_not_paused(ctx, settings)
-    asked, receiver = (settings.questions, settings.sent_to) if settings else ("", "")
+    """Log a report with the caller's answers, and send it to the group and to the recipient.
+
+    Raises:
+        FormRequired: The number of answers does not match the number of questions.
+        CommandError: The questions have changed, delivery is paused, or a daily limit is reached.
+    """
+    tx, group, schedule = ctx.tx, ctx.group, find_report_schedule(ctx.tx, ctx.group.id)
+    _require_not_paused(ctx, schedule)
+    question_text, recipient = (schedule.questions, schedule.sent_to) if schedule else ("", "")
     shown_period, _, shown_questions = command.asked.partition(" ")
-    period = _period_to_write(ctx, command.period or shown_period, settings)
+    period = _period_to_write(ctx, command.period or shown_period, schedule)
     questions, answers = (
-        asked.splitlines() or [""],
+        question_text.splitlines() or [""],
         [answer for name in ANSWERS if (answer := getattr(command, name))],
     )
-    if shown_questions not in ("", _mark(asked)):
+    if shown_questions not in ("", _mark(question_text)):
         raise invalid_argument("first", Text("The questions have changed. Look at your answers again."))
     if len(answers) != len(questions):
         raise FormRequired(Write.path)
-    _must_have_room(ctx, receiver)
+    _must_have_room(ctx, recipient)
     facts = {"period": str(period)}
     seq = audit.log_event(
         ctx,
         reports.SENT,
         audit.NewEntity(group.id, reports.SUBJECT),
         facts,
-        members={"receiver": name} if (name := get_recipient_name(tx, receiver)) else None,
+        members={"receiver": name} if (name := get_recipient_name(tx, recipient)) else None,
         answer=json.dumps([*zip(questions, answers, strict=True)], ensure_ascii=False),
     )
     if (
-        settings is not None
-        and period.begins(group.zone) <= settings.told_from < period.ends(group.zone) <= ctx.now
+        schedule is not None
+        and period.begins(group.zone) <= schedule.told_from < period.ends(group.zone) <= ctx.now
     ):
-        told = period.ends(group.zone)
-        settings.told_from, settings.told_at = told, max(told, settings.told_at)
+        reported_until = period.ends(group.zone)
+        schedule.told_from, schedule.told_at = reported_until, max(reported_until, schedule.told_at)
     enqueue_report(ctx, POSTED, group, seq)
     pinned_card.refresh(tx, group.id)
-    if "@" in receiver:
+    if "@" in recipient:
         outbox.enqueue_message(
-            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef.for_email(receiver)), ctx.now
+            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef.for_email(recipient)), ctx.now
         )
-    elif other := find_recipient_group(tx, receiver):
+    elif other := find_recipient_group(tx, recipient):
         enqueue_report(ctx, RECEIVED, other, seq)
-    goes_to = (Paragraph(Text("It goes to {receiver}, too.", receiver=name)),) if name else ()
+    recipient_note = (Paragraph(Text("It goes to {receiver}, too.", receiver=name)),) if name else ()
     read = views.read(group, period, Text("Read report"))
-    return Reply((StatusLine(Text("Sent:"), views.title(group, period)), *goes_to, ButtonRow((read,))))
+    return Reply((StatusLine(Text("Sent:"), views.title(group, period)), *recipient_note, ButtonRow((read,))))
 
 
 def _require_not_paused(ctx: CommandContext[UnitOfWork], settings: Digest | None) -> None:
@@ -273,7 +296,7 @@ def _require_not_paused(ctx: CommandContext[UnitOfWork], settings: Digest | None
 
 
 def _must_have_room(ctx: CommandContext[UnitOfWork], receiver: str) -> None:
-    """Raises CommandError. This holds for coordinators, too: the receiver has not agreed to anything."""
+    """Check the daily limits, which bind coordinators too because the recipient has not opted in."""
     if len(reports.sent(ctx.tx, ctx.group.id, get_quota_start(ctx), MOST_A_DAY)) == MOST_A_DAY:
         raise CommandError(
             Plural(

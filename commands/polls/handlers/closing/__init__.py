@@ -1,1 +1,1 @@
-"""How a poll ends, and what is told of it afterwards."""
+"""Closing polls, and determining and announcing their outcomes."""

@@ -1,4 +1,4 @@
-"""When a channel hears of an outcome: once, and again only if what it heard does not hold any more."""
+"""Queueing result messages. An outcome is announced once, and again only if it changes."""
 
 from __future__ import annotations
 
@@ -14,37 +14,47 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 SHARED = timedelta(minutes=5)
-"""Results that come within this time share one post."""
+"""Results within this period share one message."""
 MOST_SHARED = 30
-"""Results in one post. More could be too long for one message."""
+"""More results could make a message too long."""
 
 
 def announce_result(tx: UnitOfWork, poll: Poll, at: datetime) -> None:
-    """One post in each channel, for a poll that closes. It waits for other polls that close soon, and they share it
-    if their cards stand together."""
+    """Queue the result of a closing poll for every channel of its group.
+
+    The message is delayed if other polls close soon. They share it if their cards are in the same thread.
+    """
     channels = list(groups.list_channel_addresses(tx, poll.group_id))
-    last = polls.last_close(tx, poll.group_id, at + SHARED)
-    delivery_log.wake_email_members(tx, poll.group_id, max(at, last or at))
+    last_deadline = polls.last_close(tx, poll.group_id, at + SHARED)
+    delivery_log.wake_email_members(tx, poll.group_id, max(at, last_deadline or at))
     for key in polls.closed_since(tx, poll.group_id, at - SHARED):
-        if any(thread_of_card(tx, key, each) != thread_of_card(tx, poll.key, each) for each in channels):
+        if any(
+            thread_of_card(tx, key, channel) != thread_of_card(tx, poll.key, channel) for channel in channels
+        ):
             continue
         if len(polls.told_in(tx, key)) < MOST_SHARED and outbox.hold_back(tx, RESULT, key) == len(channels):
             polls.get_row(tx, poll.id).told_in = key
             return
     polls.get_row(tx, poll.id).told_in = poll.key
     for channel in channels:
-        outbox.enqueue_message(tx, RESULT, poll.key, channel, max(at, last or at))
+        outbox.enqueue_message(tx, RESULT, poll.key, channel, max(at, last_deadline or at))
 
 
 def thread_of_card(tx: UnitOfWork, key: str, channel: str) -> str:
-    """The thread, or the post of a forum, in which the card of a poll stands. Empty: in the channel itself."""
+    """Return the thread or forum post that holds a poll's card, or "" if there is none."""
     card = outbox.find_posted_card(tx, CARD, key, channel)
     return card.channel.thread if card else ""
 
 
 def announce_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """A post of its own, for an outcome that was declared, changed, set aside or replaced. An earlier post that still
-    waits leaves the poll out, so nothing is told twice."""
+    """Queue a separate result message for an outcome that was determined, changed, set aside or superseded.
+
+    An earlier message that is still pending leaves the poll out, so nothing is announced twice.
+
+    Args:
+        ctx: The context of the command or job.
+        poll: The poll whose outcome changed.
+    """
     subject = ctx.generate_key()
     polls.get_row(ctx.tx, poll.id).told_in = subject
     delivery_log.wake_email_members(ctx.tx, poll.group_id, ctx.now)

@@ -1,4 +1,4 @@
-"""Polls with a consequence: new rules, an election. It comes at the close, and never fails in silence."""
+"""Carrying out the result of a poll with a purpose, such as an election. A failure is always reported."""
 
 from __future__ import annotations
 
@@ -27,38 +27,45 @@ from storage.session import UnitOfWork
 
 
 def without_withdrawn(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
-    """Before an election is counted: who has withdrawn or left is taken out of all rankings. If that is everybody, the
-    count elects nobody anyway."""
-    out = [
-        each.option
-        for each in elections.list_candidates_for_poll(ctx.tx, poll)
-        if each.option and not each.stands
+    """Exclude candidates who withdrew or left from an election's count, and return the updated poll.
+
+    If all of them did, nothing is changed, because the count then elects nobody anyway.
+    """
+    withdrawn = [
+        candidate.option
+        for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
+        if candidate.option and not candidate.stands
     ]
-    if not 0 < len(out) < len(poll.options):
+    if not 0 < len(withdrawn) < len(poll.options):
         return poll
-    rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(out)))).to_json()
+    rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(withdrawn)))).to_json()
     polls.get_row(ctx.tx, poll.id).rules = json.dumps(rules)
     log_poll_event(ctx, poll, "poll.narrowed", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
 
 def carry_out(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
-    """For a poll that has just ended. A tie waits for its draw."""
+    """Emit `BindingPollEnded` for a poll that has just ended, and record and report any failure.
+
+    If a tie must be broken first, only the facilitators are notified.
+    """
     tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, poll_key)
     assert poll is not None, "a poll is never deleted"
     if consequences.waits_for_draw(tx, poll):
-        for seat in memberships.list_facilitators(tx, poll.group_id):
-            delivery_log.wake(tx, seat.person_id, ctx.now)
+        for membership in memberships.list_facilitators(tx, poll.group_id):
+            delivery_log.wake(tx, membership.person_id, ctx.now)
         return
-    asker = memberships.find_latest_by_number(tx, poll.group_id, poll.opener)
-    there = replace(ctx, group_or_none=people.get_group(tx, poll.group_id), membership_or_none=asker)
+    proposer = memberships.find_latest_by_number(tx, poll.group_id, poll.opener)
+    proposer_ctx = replace(
+        ctx, group_or_none=people.get_group(tx, poll.group_id), membership_or_none=proposer
+    )
     try:
-        there.emit(_make_event(poll, ending))
-    except CommandError as refusal:
-        failure = serialize_reply(Reply((Paragraph(refusal.text), ButtonRow(refusal.buttons))))
+        proposer_ctx.emit(_make_event(poll, ending))
+    except CommandError as error:
+        failure = serialize_reply(Reply((Paragraph(error.text), ButtonRow(error.buttons))))
         row = polls.get_row(tx, poll.id)
         row.failure, row.failed_at = failure, ctx.now
-        log_poll_event(there, poll, "poll.not-done", None)
+        log_poll_event(proposer_ctx, poll, "poll.not-done", None)
         for person_id in list_failure_recipients(tx, poll):
             delivery_log.wake(tx, person_id, ctx.now, urgent=True)
 
@@ -71,20 +78,22 @@ def _make_event(poll: Poll, ending: PollEnding) -> ConsequenceDue:
     event = ConsequenceDue(poll, ending, is_quorate=not (verdict.no_result or result.too_few_decide))
     if ending is not PollEnding.PASSED or not poll.options:
         return event
-    behind: list[tuple[int, ...]] = []
+    runners_up: list[tuple[int, ...]] = []
     for pick, _ in verdict.answers[verdict.winners :] if result.method is VotingMethod.RANKED else ():
-        behind.append((*(behind.pop() if pick in verdict.equal else ()), get_option_number(pick) - 1))
+        runners_up.append((*(runners_up.pop() if pick in verdict.equal else ()), get_option_number(pick) - 1))
     return replace(
         event,
         winners=tuple(get_option_number(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]),
         passed_over=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over),
-        behind=tuple(behind),
+        behind=tuple(runners_up),
     )
 
 
 def list_failure_recipients(tx: UnitOfWork, poll: PollBase) -> list[int]:
-    """The person who asked. If they have left, the coordinators."""
-    asker = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
-    return asker or [
-        seat.person_id for seat in memberships.list_facilitators(tx, poll.group_id) if seat.coordinates
+    """List the ids of the people to tell about a failure: the proposer or, if they left, the coordinators."""
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
+    return proposer_ids or [
+        membership.person_id
+        for membership in memberships.list_facilitators(tx, poll.group_id)
+        if membership.coordinates
     ]

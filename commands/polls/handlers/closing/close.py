@@ -1,4 +1,4 @@
-"""How a poll ends: it closes in time, or early when all have voted."""
+"""Closing a poll, at its deadline (see `jobs.close_due_poll`) or early with `/poll close`."""
 
 from __future__ import annotations
 
@@ -35,18 +35,19 @@ from storage.session import UnitOfWork
 
 
 def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
+    """Close a poll at a manager's request, if it is allowed to close."""
     poll, tx = command.poll, ctx.tx
     may_close(ctx, poll)
     if multipart.is_large(poll):
         return _stop(ctx, poll)
     close_poll(ctx, poll, ctx.membership.number)
-    now = polls.find_by_key(tx, poll.group_id, poll.key)
-    assert now is not None, "a poll is never deleted"
-    return Reply(confirmations.ended(build_details(tx, now, ctx.group)))
+    closed_poll = polls.find_by_key(tx, poll.group_id, poll.key)
+    assert closed_poll is not None, "a poll is never deleted"
+    return Reply(confirmations.ended(build_details(tx, closed_poll, ctx.group)))
 
 
 def _stop(ctx: CommandContext[UnitOfWork], whole: Poll) -> Reply:
-    """Voting ends now, and timers count the parts."""
+    """End voting in a large multipart poll now, and leave the count to the closing job."""
     if ctx.now < whole.closes_at:
         polls.get_row(ctx.tx, whole.id).closes_at = ctx.now
         multipart.follow(ctx.tx, whole.id)
@@ -60,39 +61,52 @@ def _stop(ctx: CommandContext[UnitOfWork], whole: Poll) -> Reply:
 
 
 def why_not_now(ctx: CommandContext[UnitOfWork]) -> None:
-    """`/poll close` alone. Raises CommandError where only one poll is open, and has to stay open."""
+    """Explain, for `/poll close` without arguments, why the only open poll cannot be closed.
+
+    Raises:
+        CommandError: Exactly one poll is open, and the caller cannot close it now.
+    """
     if ctx.group_or_none is None or ctx.membership_or_none is None:
         return
-    running = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, 2)
-    if len(running) == 1:
-        may_close(ctx, running[0])
+    open_polls = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, 2)
+    if len(open_polls) == 1:
+        may_close(ctx, open_polls[0])
 
 
 def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
-    """Counts, and writes down what came out. `by` is None when time closes it."""
+    """Count a poll, record and announce its result, and end it.
+
+    Args:
+        ctx: The context of the command or job.
+        poll: An open poll.
+        actor: The participant who closes it, or None at its deadline.
+    """
     if poll.asks_everybody:
         log_poll_event(ctx, poll, "poll.closed", by)
-        if poll.purpose:  # A vote follows, in which newcomers are no founders.
+        if poll.purpose:  # An election follows, in which later members must not vote as founders.
             _end_forming(ctx.tx, poll)
         end(ctx, poll, PollStatus.CLOSED, "", PollEnding.HEARD)
         return
-    tx, raised = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
+    tx, objection_summary = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
     if poll.parts and not multipart.is_large(poll):
         count_next_items(tx, poll)
     poll = binding_polls.without_withdrawn(ctx, poll)
-    result = result_json.load_result(poll.result) if poll.result else count(tx, poll, raised)
+    result = result_json.load_result(poll.result) if poll.result else count(tx, poll, objection_summary)
     if any(change.kind == ChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
         result = replace(result, renewed=True)
     facts: dict[str, AuditValue] = {"outcome": result_json.outcome(result)}
-    if raised.standing or raised.settled:
-        facts["objections"] = {"standing": list(raised.standing), "settled": list(raised.settled)}
-    members: dict[str, AuditValue] = {"result": result_json.to_audit_facts(result)}
+    if objection_summary.standing or objection_summary.settled:
+        facts["objections"] = {
+            "standing": list(objection_summary.standing),
+            "settled": list(objection_summary.settled),
+        }
+    member_facts: dict[str, AuditValue] = {"result": result_json.to_audit_facts(result)}
     if poll.parts:
-        members["parts"] = [
-            {"part": part, **result_json.to_audit_facts(result_json.load_result(stored))}
-            for part, stored in parts.results(tx, poll.id)
+        member_facts["parts"] = [
+            {"part": item, **result_json.to_audit_facts(result_json.load_result(stored))}
+            for item, stored in parts.results(tx, poll.id)
         ]
-    log_poll_event(ctx, poll, "poll.closed", by, facts, members=members)
+    log_poll_event(ctx, poll, "poll.closed", by, facts, members=member_facts)
     _end_forming(tx, poll)
     if poll.is_check_in:
         round_closed(ctx, poll, result)
@@ -109,17 +123,21 @@ def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
 
 
 def count_next_items(tx: UnitOfWork, whole: Poll) -> bool:
-    """Counts the next ones, each by itself. They stay open until the whole closes. False: none was left."""
-    tx.write_deferred()  # Parts follow their whole at the end of a transaction, and this one may have changed it.
-    left = parts.uncounted(tx, whole.id, multipart.parts_at_once(whole))
-    raised = objections.summarize_objections(tx, whole.id) if left else PollObjections()
-    for part in left:
-        part.result = result_json.dump_result(count(tx, part, raised.of(part.id)))
-    return bool(left)
+    """Count and store the next batch of items, and return whether there were any.
+
+    The items stay open until their parent closes.
+    """
+    # Items are synchronised at the end of a transaction, which may have changed their parent.
+    tx.write_deferred()
+    uncounted = parts.uncounted(tx, whole.id, multipart.parts_at_once(whole))
+    objection_summary = objections.summarize_objections(tx, whole.id) if uncounted else PollObjections()
+    for item in uncounted:
+        item.result = result_json.dump_result(count(tx, item, objection_summary.of(item.id)))
+    return bool(uncounted)
 
 
 def count_whole_poll(tx: UnitOfWork, whole: Poll) -> bool:
-    """The last step before a large one closes. False: it is counted already."""
+    """Store the overall result of a large multipart poll. Return False if it already had one."""
     if not whole.result:
         polls.get_row(tx, whole.id).result = result_json.dump_result(
             count(tx, whole, objections.summarize_objections(tx, whole.id))
@@ -130,8 +148,11 @@ def count_whole_poll(tx: UnitOfWork, whole: Poll) -> bool:
 def end(
     ctx: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEnding
 ) -> None:
-    """Whatever the end: timers are cancelled, and other features told. Secrets are destroyed, of a cancelled poll a
-    little later (`cancelling`)."""
+    """Mark a poll as closed or cancelled, cancel its jobs, and tell other features.
+
+    Secret ballots are destroyed. Those of a cancelled poll are kept until it can no longer be reopened (see
+    `jobs.finalize_cancellation`).
+    """
     tx = ctx.tx
     row = polls.get_row(tx, poll.id)
     row.state, row.ended_at, row.result = state, ctx.now, result

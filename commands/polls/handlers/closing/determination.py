@@ -1,4 +1,4 @@
-"""Outcomes that a person declares: when that is so, who is neutral, and what they go by."""
+"""Outcomes that a person determines: when that applies, who may do it, and on what evidence."""
 
 from __future__ import annotations
 
@@ -23,59 +23,69 @@ from storage.session import UnitOfWork
 
 @frozen(kw_only=True)
 class Evidence:
-    """How people voted in a closed poll, for the person who declares its outcome. `in_favour` and `against` are None
-    for a whole, and where the result does not tell them."""
+    """How people voted in a closed poll, for the person who determines its outcome.
+
+    `in_favor` and `against` are None for a multipart poll, and if the result does not give them.
+    """
 
     seats: int
-    """How many could vote."""
+    """The number of people who could vote."""
     voted: int
     silent: int
-    """How many did not vote, and do not support an open objection."""
+    """The number who neither voted nor support an open objection."""
     in_favour: int | None
     against: int | None
-    """Without those who gave up their objection."""
+    """The number against, without those who gave up their objection."""
     assents: bool
-    """Whether silence counts as agreement."""
     too_few: bool = False
     """Whether too few voted for any result."""
     open_objections: int = 0
     unanswered: int = 0
-    """Open objections without any answer."""
+    """The number of open objections without a response."""
     comments: int = 0
-    """Comments without any answer. Not those that anybody could have forged."""
+    """The number of comments without a response, except those that anyone could have forged."""
     overruled: int = 0
-    """Objections that were overruled: the people who raised them have not given them up."""
+    """The number of objections that were overruled, which their authors have not given up."""
 
 
 def evidence(tx: UnitOfWork, poll: PollBase) -> Evidence:
-    """The numbers are those of the result, in which nobody who objects counts as in favour."""
-    result, raised = result_json.load_result(poll.result), objections.summarize_objections(tx, poll.id)
-    line, verdict = result.overall, result.verdict
-    is_known = bool(result.method.traits.favour) and not line.withheld and not poll.parts
-    given_up = sum(ballots.choice_of(tx, poll.id, number) == OBJECT for number in raised.content)
+    """Collect the evidence for determining a closed poll's outcome.
+
+    The numbers come from the stored result, in which no objector counts as in favour.
+    """
+    result, objection_summary = (
+        result_json.load_result(poll.result),
+        objections.summarize_objections(tx, poll.id),
+    )
+    overall, verdict = result.overall, result.verdict
+    is_known = bool(result.method.traits.favour) and not overall.withheld and not poll.parts
+    given_up = sum(ballots.choice_of(tx, poll.id, number) == OBJECT for number in objection_summary.content)
     return Evidence(
-        seats=line.seats,
-        voted=line.voted,
-        silent=line.seats - line.voted,
+        seats=overall.seats,
+        voted=overall.voted,
+        silent=overall.seats - overall.voted,
         in_favour=verdict.yes if is_known else None,
         against=max(0, verdict.no - given_up) if is_known else None,
         assents=load_rules(poll.rules).assents,
         too_few=verdict.no_result,
-        open_objections=len(raised.standing),
-        unanswered=len(raised.unanswered),
+        open_objections=len(objection_summary.standing),
+        unanswered=len(objection_summary.unanswered),
         comments=comments.waiting(tx, poll.id),
-        overruled=len(raised.overruled),
+        overruled=len(objection_summary.overruled),
     )
 
 
 def winning_answers(poll: PollBase) -> tuple[str, ...]:
-    """The answers that won, as the record has them; empty where the poll has none."""
+    """List the winning options of a closed poll as the audit log names them. Empty if it has no options."""
     winners, options = result_json.load_result(poll.result).winners, personnel.recorded_options(poll)
     return tuple(options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
 
 
 def leaves_outcome(poll: PollBase) -> bool:
-    """Whether a person declares the outcome: by its rules or method, or of a tie under rules with a casting vote."""
+    """Return whether a person determines a poll's outcome.
+
+    That follows from its rules or its method, or from a tie under rules with a casting vote.
+    """
     if poll.is_check_in:
         return False
     rules = load_rules(poll.rules)
@@ -85,7 +95,7 @@ def leaves_outcome(poll: PollBase) -> bool:
 
 
 def tied_answers(poll: PollBase) -> tuple[str, ...]:
-    """Those among which somebody chooses by a casting vote, where the rules leave a tie to that."""
+    """List the tied options among which a casting vote decides. Empty if no casting vote is due."""
     if not poll.result or not leaves_outcome(poll):
         return ()
     verdict = result_json.load_result(poll.result).verdict
@@ -94,46 +104,62 @@ def tied_answers(poll: PollBase) -> tuple[str, ...]:
 
 
 def meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
-    """What an outcome can mean, where its word leaves that open: "adopted", "not adopted", or one of the answers."""
-    adopts, answers = meaning(outcome), own_answers(poll.options)
+    """List what a designation could mean for a poll: "adopted", "not adopted", or one of its options.
+
+    The list is empty if the designation is unambiguous.
+    """
+    adopts, options = meaning(outcome), own_answers(poll.options)
     if adopts is False or outcome in tied_answers(poll):
         return ()
-    if answers:
-        return answers if adopts else (*answers, "not adopted")
-    # People hum for yes, and for no: their agreement may be either.
+    if options:
+        return options if adopts else (*options, "not adopted")
+    # People hum both for and against, so their consensus may be either.
     return () if adopts and poll.method != VotingMethod.HUM else ("adopted", "not adopted")
 
 
 def why_not_neutral(
     tx: UnitOfWork, poll: PollBase, participant: int, *, declaring: bool = False
 ) -> LazyText | None:
-    """Why this participant is not neutral. None: they are. With `declaring` the
-    person who asked may declare the outcome where the rules say so."""
+    """Return why a participant is not neutral in a poll, or None if they are.
+
+    With `is_determining`, the proposer counts as neutral if the charter lets them determine the outcome.
+    """
     if poll.opener == participant and not (declaring and terms_of(tx, poll).asker_declares):
         return Text("You asked the question.")
     if participant in poll.participants:
         return Text("The vote is about you.")
     if participant in interests.declared(tx, poll.id):
         return Text("You declared an interest.")
-    if any(each.number == participant for each in alternates.recusals(tx, poll.id)):
+    if any(recusal.number == participant for recusal in alternates.recusals(tx, poll.id)):
         return Text("You stepped aside.")
     if participant in objections.summarize_objections(tx, poll.id).ballots:
         return Text("You objected.")
-    if any(each.participant == participant for each in objections.supporters(tx, poll.id)):
+    if any(supporter.participant == participant for supporter in objections.supporters(tx, poll.id)):
         return Text("You supported an objection.")
     return None
 
 
 def why_not_declarer(tx: UnitOfWork, poll: PollBase, seat: Member | Membership) -> LazyText | None:
-    """Why this facilitator cannot declare the outcome; None for those who can. A coordinator has the casting vote."""
+    """Return why a facilitator cannot determine a poll's outcome, or None if they can.
+
+    Only a coordinator has the casting vote.
+    """
     if tied_answers(poll):
         return None if seat.acts_as is Role.COORDINATOR else Text("A coordinator has the casting vote.")
     return why_not_neutral(tx, poll, seat.number, declaring=True)
 
 
 def declarers(tx: UnitOfWork, poll: PollBase) -> list[Member]:
-    """Who can declare the outcome: the person who asked, where the rules say so, else neutral facilitators."""
+    """List who should determine a poll's outcome.
+
+    That is the proposer if the charter allows it, otherwise the neutral facilitators, otherwise the neutral
+    coordinators.
+    """
     facilitators = memberships.list_facilitators(tx, poll.group_id)
-    able = [seat for seat in facilitators if why_not_declarer(tx, poll, seat) is None]
-    asker = [seat for seat in able if seat.number == poll.opener]
-    return asker or [seat for seat in able if seat.acts_as is Role.FACILITATOR] or able
+    eligible = [membership for membership in facilitators if why_not_declarer(tx, poll, membership) is None]
+    proposer = [membership for membership in eligible if membership.number == poll.opener]
+    return (
+        proposer
+        or [membership for membership in eligible if membership.acts_as is Role.FACILITATOR]
+        or eligible
+    )

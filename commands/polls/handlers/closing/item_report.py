@@ -1,4 +1,4 @@
-"""The report on a poll in parts is its page: complete at every moment, so nobody compiles it."""
+"""The report on the items of a multipart poll. It is always current, so nobody has to compile it."""
 
 from __future__ import annotations
 
@@ -19,50 +19,50 @@ from storage.session import UnitOfWork
 
 
 def on_parts(ctx: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
-    """Each part with its outcome, and what people said of it. Once it is over, one table comes first."""
-    tx, whole = ctx.tx, details.poll
-    outcomes = outcomes_of_parts(tx, whole, public=ctx.is_outside)
-    discussed = {each.poll_id for each in objections.list_for_poll(tx, whole.id)} | {
-        *appeals.parts(tx, whole.id)
+    """Render each item with its outcome and discussion. Once the poll has ended, a summary table comes first."""
+    tx, parent = ctx.tx, details.poll
+    outcomes = outcomes_of_parts(tx, parent, public=ctx.is_outside)
+    discussed_ids = {objection.poll_id for objection in objections.list_for_poll(tx, parent.id)} | {
+        *appeals.parts(tx, parent.id)
     }
     reports = [
         PartReport(
-            part,
-            outcomes.get(part.part),
-            details.raised.of(part.id),
-            ctx.registry.within(ctx, "poll", part).blocks if part.id in discussed else (),
+            item,
+            outcomes.get(item.part),
+            details.raised.of(item.id),
+            ctx.registry.within(ctx, "poll", item).blocks if item.id in discussed_ids else (),
         )
-        for part in polls.list_items(tx, whole.id, ctx.person.id)
+        for item in polls.list_items(tx, parent.id, ctx.person.id)
     ]
-    if not details.is_over:  # Everybody has to read them.
+    if not details.is_over:  # While the poll is open, voters need to read every item.
         return report.each_part(reports, None)
-    is_graded = whole.is_graded and whole.state == PollStatus.CLOSED
-    table = _grades(ctx, whole) if is_graded else report.table(reports)
+    is_scored = parent.is_graded and parent.state == PollStatus.CLOSED
+    table = _grades(ctx, parent) if is_scored else report.table(reports)
     return *table, *report.each_part(reports, details.outcome)
 
 
 def _grades(ctx: CommandContext[UnitOfWork], whole: Poll) -> tuple[Block, ...]:
-    """A part that was cancelled has no grade."""
-    every = [part for part in polls.list_items(ctx.tx, whole.id) if part.state != PollStatus.WITHDRAWN]
+    """Render the score totals of the items that were not cancelled."""
+    items = [item for item in polls.list_items(ctx.tx, whole.id) if item.state != PollStatus.WITHDRAWN]
     overall: dict[str, Grade] = {}
     by_group: dict[str, dict[str, Grade]] = {}
     by_region: dict[str, dict[str, Grade]] = {}
-    for part in every:
-        for vote in ballots.counts(ctx.tx, part.id):
-            given, group = grade(vote.choice, vote.ballots), by_group.setdefault(vote.stakeholder, {})
-            overall[part.part] = overall.get(part.part, Grade()) + given
-            group[part.part] = group.get(part.part, Grade()) + given
-    for number, region, choice, people in parts.votes_by_region(ctx.tx, whole.id):
+    for item in items:
+        for vote in ballots.counts(ctx.tx, item.id):
+            score, group_scores = grade(vote.choice, vote.ballots), by_group.setdefault(vote.stakeholder, {})
+            overall[item.part] = overall.get(item.part, Grade()) + score
+            group_scores[item.part] = group_scores.get(item.part, Grade()) + score
+    for number, region, choice, voter_count in parts.votes_by_region(ctx.tx, whole.id):
         if number in overall:
-            there = by_region.setdefault(region, {})
-            there[number] = there.get(number, Grade()) + grade(choice, people)
-    return grades.shown(every, overall, by_group, by_region, public=ctx.is_outside)
+            region_scores = by_region.setdefault(region, {})
+            region_scores[number] = region_scores.get(number, Grade()) + grade(choice, voter_count)
+    return grades.shown(items, overall, by_group, by_region, public=ctx.is_outside)
 
 
 def listed(ctx: CommandContext[UnitOfWork], whole: Poll, page: int) -> tuple[Block, ...]:
-    """The parts in a chat, some at a time."""
+    """Render one page of a poll's items for a chat. The result is empty beyond the last page."""
     tx, start = ctx.tx, (page - 1) * views.ON_PAGE
-    every = polls.list_items(tx, whole.id, ctx.person.id)
-    states = {number: outcome.word for number, outcome in outcomes_of_parts(tx, whole).items()}
-    shown = [(part, states.get(part.part)) for part in every[start : start + views.ON_PAGE]]
-    return views.listed(whole, shown, page, len(every) > start + views.ON_PAGE) if shown else ()
+    items = polls.list_items(tx, whole.id, ctx.person.id)
+    labels = {number: outcome.word for number, outcome in outcomes_of_parts(tx, whole).items()}
+    page_items = [(item, labels.get(item.part)) for item in items[start : start + views.ON_PAGE]]
+    return views.listed(whole, page_items, page, len(items) > start + views.ON_PAGE) if page_items else ()

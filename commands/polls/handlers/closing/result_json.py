@@ -1,6 +1,6 @@
-"""Results as JSON, as they are stored with a poll that has ended, and as facts for the record.
+"""Poll results as JSON, for storage with an ended poll and as facts in the audit log.
 
-Of a secret poll a result has only what may be published.
+The result of a secret poll contains only what may be published.
 """
 
 from __future__ import annotations
@@ -17,22 +17,23 @@ from commands.polls.rules.verdict import ResultReason, Verdict
 
 
 def dump_result(result: PollResult) -> str:
+    """Serialise a result as compact JSON."""
     return json.dumps(asdict(result), ensure_ascii=False, separators=(",", ":"))
 
 
 @lru_cache(maxsize=256)  # A digest reads each result several times.
 def load_result(text: str) -> PollResult:
-    """The result that `write` wrote, exactly as it was."""
+    """Parse the output of `dump_result`."""
     data = json.loads(text, object_hook=_with_tuples)
     verdict = data["verdict"]
-    verdict.pop("parts", None)  # Older results have it.
+    verdict.pop("parts", None)  # Older results have this key.
     return PollResult(
         **{
             **data,
             "method": VotingMethod(data["method"]),
             "verdict": Verdict(**{**verdict, "case": ResultReason(verdict["case"])}),
             "overall": ResultRow(**data["overall"]),
-            "lines": tuple(ResultRow(**line) for line in data["lines"]),
+            "lines": tuple(ResultRow(**row) for row in data["lines"]),
             "merged": data["merged"] and ResultRow(**data["merged"]),
             "slots": tuple(Slot(**slot) for slot in data["slots"]),
         }
@@ -40,16 +41,16 @@ def load_result(text: str) -> PollResult:
 
 
 def _with_tuples(values: dict[str, Any]) -> dict[str, Any]:
-    """Lists as the tuples that they were."""
-    return {name: _tuple(each) if isinstance(each, list) else each for name, each in values.items()}
+    """Turn the lists in a JSON object back into tuples."""
+    return {name: _tuple(value) if isinstance(value, list) else value for name, value in values.items()}
 
 
 def _tuple(values: list[Any]) -> tuple[Any, ...]:
-    return tuple(_tuple(each) if isinstance(each, list) else each for each in values)
+    return tuple(_tuple(value) if isinstance(value, list) else value for value in values)
 
 
 def outcome(result: PollResult) -> dict[str, AuditValue]:
-    """What everybody may know of a result, however few voted."""
+    """Return the audit facts of a result that anyone may see, however few voted."""
     decides = result.method.traits.decides
     return {
         "passed": ("yes" if result.passed else "no") if decides else "undecided",
@@ -61,11 +62,11 @@ def outcome(result: PollResult) -> dict[str, AuditValue]:
 
 
 def to_audit_facts(result: PollResult) -> dict[str, AuditValue]:
-    """The result for the record. Stakeholder groups stand in a list, in their order."""
+    """Return the full result as audit facts. Stakeholder groups form a list, which keeps their order."""
     values: dict[str, AuditValue] = {
         **outcome(result),
         "overall": _line(result.overall),
-        "lines": [_line(line) for line in result.lines],
+        "lines": [_line(row) for row in result.lines],
     }
     if result.merged:
         values["merged"] = _line(result.merged)

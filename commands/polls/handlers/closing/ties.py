@@ -1,5 +1,4 @@
-"""How a tie in which a poll ended is broken: by a draw that anybody can repeat (RFC 3797), first announced and
-then made."""
+"""Breaking a tie by a draw that anyone can verify (RFC 3797). The sources are announced before the draw."""
 
 from __future__ import annotations
 
@@ -35,23 +34,23 @@ from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
 
 TIEBREAK_PERIOD = timedelta(days=14)
-"""How long facilitators have to break the tie of an election. After that the bot draws."""
+"""How long facilitators have to break the tie of an election. After that, the bot draws."""
 AUTOMATIC_DRAW = Text("a random number from Convenor")
 
 
 def keep_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
-    """Keeps what it takes to break the tie in which a poll just ended."""
+    """Store what a draw needs if a poll has just ended in a tie. An election also gets a deadline for the draw."""
     rules = get_rules(poll)
-    drawn = to_draw(rules, poll.options, result)
-    if drawn:
-        ranked = rules.method is VotingMethod.RANKED
-        ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
+    pool = to_draw(rules, poll.options, result)
+    if pool:
+        is_ranked = rules.method is VotingMethod.RANKED
+        ties.keep(tx, poll, pool, rankings(rules, ballots_of(tx, poll, rules)) if is_ranked else ())
         if poll.people:
             outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + TIEBREAK_PERIOD)
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """First it asks for the sources, then for their numbers."""
+    """Make the form ask for the sources' numbers once the sources have been announced."""
     poll: Poll | None = known.get("poll")
     tie = ties.of(ctx.tx, poll.id) if poll is not None else None
     if tie is None or not tie.sources:
@@ -61,6 +60,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 
 
 def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
+    """Announce the sources of a draw or, if the caller gives their numbers, break the tie."""
     poll = command.poll
     tie, sources = open_tie(ctx, poll), read_sources(command.sources)
     if not sources:
@@ -70,41 +70,47 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
         )
     if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
         break_tie(ctx, poll, tie, sources, ctx.membership.number)
-        drawn = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
-        assert drawn is not None, "a poll is never deleted"
-        return Reply(confirmations.ended(build_details(ctx.tx, drawn, ctx.group)))
+        decided_poll = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
+        assert decided_poll is not None, "a poll is never deleted"
+        return Reply(confirmations.ended(build_details(ctx.tx, decided_poll, ctx.group)))
     return _announce(ctx, poll, tie, sources)
 
 
 def post_draw_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    for home in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, DRAW, poll.key, home, ctx.now)
+    """Queue the message about a poll's draw for every channel of its group."""
+    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
+        outbox.enqueue_card(ctx.tx, DRAW, poll.key, channel, ctx.now)
 
 
 def _announce(ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
-    """If sources are announced again, the old ones are named as well. So nobody can wait in silence for
-    numbers that they like."""
+    """Record and post the sources of a draw.
+
+    Earlier sources are named too, so that nobody can quietly wait for numbers that suit them.
+    """
     tx = ctx.tx
-    before = tuple(dict.fromkeys((*tie.sources, *tie.before)))
+    previous = tuple(dict.fromkeys((*tie.sources, *tie.before)))
     facts: dict[str, AuditValue] = {"pool": _labels(poll, tie), "sources": list(sources)}
-    if before:
-        facts["instead_of"] = list(before)
+    if previous:
+        facts["instead_of"] = list(previous)
     log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.number, facts)
     outbox.refresh_cards(tx, DRAW, poll.key)
     if not tie.sources:
         post_draw_card(ctx, poll)
-    tie.sources, tie.before = sources, before
+    tie.sources, tie.before = sources, previous
     return Reply(draws.draw_announced(build_details(tx, poll, ctx.group)))
 
 
 def break_tie(
     ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None
 ) -> None:
-    """The tie is broken: the result is completed, and everybody is told."""
+    """Draw from the given numbers, complete and announce the result, and carry it out if it has a purpose.
+
+    `actor` is None for an automatic draw.
+    """
     tx, picks = ctx.tx, draw_order(numbers, len(tie.pool))
-    taken = tuple(tie.pool[pick - 1] for pick in picks)
+    drawn_order = tuple(tie.pool[pick - 1] for pick in picks)
     result = after_draw(
-        get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ballots, taken
+        get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ballots, drawn_order
     )
     facts: dict[str, AuditValue] = {
         "pool": _labels(poll, tie),
@@ -114,7 +120,7 @@ def break_tie(
         "result": result_json.to_audit_facts(result),
     }
     log_poll_event(ctx, poll, "poll.drawn", by, facts)
-    tie.numbers, tie.taken = numbers, taken
+    tie.numbers, tie.taken = numbers, drawn_order
     tie.counted = "[]"  # The rankings of a secret poll must not outlive the count.
     polls.get_row(tx, poll.id).result = result_json.dump_result(result)
     outbox.refresh_cards(tx, DRAW, poll.key)

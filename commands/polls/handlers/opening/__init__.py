@@ -1,1 +1,1 @@
-"""How a question is asked, planned, edited and cancelled."""
+"""Opening, scheduling, editing and cancelling polls."""

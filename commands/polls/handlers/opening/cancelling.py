@@ -1,4 +1,4 @@
-"""A poll is cancelled, and for an hour that can be taken back. Until then its votes are kept, secret ones too."""
+"""Cancelling and reopening polls. For an hour a cancelled poll can be reopened, and even secret votes are kept."""
 
 from __future__ import annotations
 
@@ -43,61 +43,73 @@ from storage.session import UnitOfWork
 
 
 def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
-    poll, undone = command.poll, ctx.is_undo
+    """Cancel a poll or one of its items. As an undo of posting, it is refused once anyone has voted."""
+    poll, is_undo = command.poll, ctx.is_undo
     require_can_cancel(ctx, poll)
-    if undone:
-        window = make_poll_button(poll, Text("Cancel poll"), Withdraw.path, window="yes")
+    if is_undo:
+        form_button = make_poll_button(poll, Text("Cancel poll"), Withdraw.path, window="yes")
         if ballots.any_cast(ctx.tx, poll.id):
-            raise undo_expired_error(Text("Somebody has voted."), window)
+            raise undo_expired_error(Text("Somebody has voted."), form_button)
         if poll.visibility == Visibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
-            raise undo_expired_error(Text("It has changed since."), window)
+            raise undo_expired_error(Text("It has changed since."), form_button)
     if poll.part_of is not None:
         return _cancel_part(ctx, poll, command.reason)
-    cancel(ctx, poll, ChangeKind.UNDONE if undone else ChangeKind.WITHDRAWN, command.reason)
-    if undone and (planned := poll_series.next_planned(ctx.tx, poll.id)) is not None:
-        following = polls.find_by_key(ctx.tx, planned.group_id, planned.key)
-        assert following is not None, "a poll is never deleted"
-        cancel(ctx, following, ChangeKind.UNDONE)  # It would not have come either.
-    again = still_comes(ctx.tx, poll, was_edited=False)
+    cancel(ctx, poll, ChangeKind.UNDONE if is_undo else ChangeKind.WITHDRAWN, command.reason)
+    if is_undo and (scheduled := poll_series.next_planned(ctx.tx, poll.id)) is not None:
+        next_poll = polls.find_by_key(ctx.tx, scheduled.group_id, scheduled.key)
+        assert next_poll is not None, "a poll is never deleted"
+        cancel(ctx, next_poll, ChangeKind.UNDONE)  # Undoing the first poll of a series undoes the series.
+    next_round_notice = still_comes(ctx.tx, poll, was_edited=False)
     can_reopen = not office_votes.is_about_office(poll)
-    cancelled = confirmations.withdrawn(poll, command.reason, undone=undone, can_reopen=can_reopen)
-    return Reply((*cancelled, *again), otherwise=make_repeat_button(poll))
+    confirmation = confirmations.withdrawn(poll, command.reason, undone=is_undo, can_reopen=can_reopen)
+    return Reply((*confirmation, *next_round_notice), otherwise=make_repeat_button(poll))
 
 
 def _cancel_part(ctx: CommandContext[UnitOfWork], part: Poll, reason: str) -> Reply:
-    """The whole goes on. Votes on the part and objections to it are kept, and hold nothing up."""
-    tx, whole = ctx.tx, polls.get_parent_poll(ctx.tx, part)
-    if all(each.id == part.id or each.state == PollStatus.WITHDRAWN for each in parts.texts(tx, whole.id)):
-        window = make_poll_button(whole, Text("Cancel poll"), Withdraw.path, window="yes")
-        raise CommandError(Text("This is the last part. Cancel the whole poll instead."), buttons=(window,))
+    """Cancel one item. Its votes and objections are kept, but no longer hold up the poll."""
+    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, part)
+    if all(
+        sibling.id == part.id or sibling.state == PollStatus.WITHDRAWN
+        for sibling in parts.texts(tx, parent.id)
+    ):
+        form_button = make_poll_button(parent, Text("Cancel poll"), Withdraw.path, window="yes")
+        raise CommandError(
+            Text("This is the last part. Cancel the whole poll instead."), buttons=(form_button,)
+        )
     cancel(ctx, part, ChangeKind.WITHDRAWN, reason)
-    if whole.state == PollStatus.OPEN:
+    if parent.state == PollStatus.OPEN:
         _show_parts(ctx, part.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
-        multipart.check_who_finished(ctx, whole)
-    standing = len(objections.summarize_objections(tx, part.id).standing)
-    return Reply(confirmations.withdrawn(part, reason, undone=False, objections=standing))
+        multipart.check_who_finished(ctx, parent)
+    open_objections = len(objections.summarize_objections(tx, part.id).standing)
+    return Reply(confirmations.withdrawn(part, reason, undone=False, objections=open_objections))
 
 
 def _show_parts(ctx: CommandContext[UnitOfWork], part: Poll, changed: str | None) -> None:
-    """The buttons of its whole are for the parts that are not cancelled. `changed`: see `Readings.after`."""
+    """Update the parent's text versions, because its buttons apply only to items that are not cancelled.
+
+    See `TextVersions.after_edit` for `changed_language`.
+    """
     assert part.part_of is not None, "the poll is an item"
-    listed = vote_invalidation.readings_of(ctx.tx, part, ctx.group.language, changed)
-    polls.get_row(ctx.tx, part.part_of).readings = listed[part.part_of]
+    versions = vote_invalidation.readings_of(ctx.tx, part, ctx.group.language, changed)
+    polls.get_row(ctx.tx, part.part_of).readings = versions[part.part_of]
 
 
 def cancel(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason: str = "") -> None:
-    """Ends a poll without a result. Hidden votes stay hidden while it can open again: else who asked could look."""
+    """End a poll without an outcome, and notify its proposer and voters.
+
+    Hidden votes stay hidden while the poll can be reopened. Otherwise the proposer could cancel it to see them.
+    """
     tx, result = ctx.tx, ""
-    members: dict[str, AuditValue] = {}
+    member_facts: dict[str, AuditValue] = {}
     if poll.visibility == Visibility.OPEN and ballots.any_cast(tx, poll.id) and not multipart.is_large(poll):
-        tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
-        members["tally"], result = result_json.to_audit_facts(tally), result_json.dump_result(tally)
+        interim = count(tx, poll, objections.summarize_objections(tx, poll.id))
+        member_facts["tally"], result = result_json.to_audit_facts(interim), result_json.dump_result(interim)
     seq = log_poll_event(
-        ctx, poll, _entry(poll), ctx.membership.number, members=members, reason=reason, change=kind
+        ctx, poll, _entry(poll), ctx.membership.number, members=member_facts, reason=reason, change=kind
     )
-    asker = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
     change_notices.add_change_notice(
-        ctx, seq, poll.question, (*asker, *ballots.persons_who_voted(tx, poll.id))
+        ctx, seq, poll.question, (*proposer_ids, *ballots.persons_who_voted(tx, poll.id))
     )
     outbox.cancel_jobs(tx, OPEN_JOB, poll.key)
     end(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
@@ -106,23 +118,26 @@ def cancel(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason
 
 
 def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
-    """Not parts: the votes on one would tell those on the others."""
+    """Return whether hidden votes are counted once the cancellation is final.
+
+    Multipart polls are excluded, because the votes on one item would reveal those on the others.
+    """
     is_single = not poll.parts and poll.part_of is None
     return poll.visibility == Visibility.AFTER and is_single and ballots.any_cast(tx, poll.id)
 
 
 def _entry(poll: Poll) -> str:
-    """The kind of entry that says it was cancelled."""
+    """Return the kind of audit entry that records the cancellation of a poll or item."""
     return "poll.withdrawn" if poll.part_of is None else "poll.part-withdrawn"
 
 
 def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
-    """As if it had not been cancelled: all votes count."""
+    """Reopen a cancelled poll or item with all of its votes."""
     poll, tx = command.poll, ctx.tx
     may_reopen(ctx, poll)
     ctx.emit(PollReopened(poll))
-    if cancelled := audit.latest_of_kind(tx, poll.group_id, poll.short, _entry(poll)):
-        change_notices.retract_change_notice(tx, poll.group_id, cancelled.seq, ctx.now)
+    if cancellation := audit.latest_of_kind(tx, poll.group_id, poll.short, _entry(poll)):
+        change_notices.retract_change_notice(tx, poll.group_id, cancellation.seq, ctx.now)
     if poll.part_of is not None:
         return _reopen_part(ctx, poll)
     assert poll.ended_at is not None
@@ -142,12 +157,12 @@ def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
 
 
 def _reopen_part(ctx: CommandContext[UnitOfWork], part: Poll) -> Reply:
-    """Who has voted on the other parts only is asked for this one."""
-    tx, whole = ctx.tx, polls.get_parent_poll(ctx.tx, part)
+    """Reopen an item, and ask those who voted only on the other items to vote on it."""
+    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, part)
     row = polls.get_row(tx, part.id)
-    row.state, row.ended_at, row.result = whole.state, None, ""
+    row.state, row.ended_at, row.result = parent.state, None, ""
     log_poll_event(ctx, part, "poll.reopened", ctx.membership.number, change=ChangeKind.REOPENED)
-    if whole.state == PollStatus.OPEN:
-        _show_parts(ctx, part.model_copy(update={"state": whole.state}), text_versions.EVERYBODY)
-        parts.wait_for(tx, whole.id, part.id)
+    if parent.state == PollStatus.OPEN:
+        _show_parts(ctx, part.model_copy(update={"state": parent.state}), text_versions.EVERYBODY)
+        parts.wait_for(tx, parent.id, part.id)
     return Reply(confirmations.reopened(part))

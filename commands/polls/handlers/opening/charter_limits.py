@@ -1,7 +1,8 @@
-"""The charter that a poll is opened under: what it gives, and what it does not let a poll fall short of.
+"""The defaults and minimum requirements that a charter sets for a poll.
 
-A binding poll takes a method of the charter, and its rules then bind it: its parameters may ask for more, never for
-less. An advisory poll decides nothing, so it may use another method, with rules of its own.
+A binding poll uses one of the charter's methods and is bound by its rules: the proposer may make them
+stricter, never weaker. A non-binding poll decides nothing, so it may use another method with rules of its
+own.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from storage.polls.states import Reasons, Visibility
 from storage.session import UnitOfWork
 
 _METHODS = frozenset(method.value for method in VotingMethod)
-_KNOWN = frozenset(each.name for each in fields(PollRules))
+_KNOWN = frozenset(field.name for field in fields(PollRules))
 _FITS: Mapping[str, Callable[[VotingMethod], bool]] = {
     "threshold": lambda method: method.takes_threshold,
     "group_threshold": lambda method: method.takes_threshold,
@@ -38,27 +39,33 @@ _FITS: Mapping[str, Callable[[VotingMethod], bool]] = {
     "groups": lambda method: method.traits.decides,
     "most_against": lambda method: bool(method.traits.against),
 }
-"""The rules that only some methods can apply."""
+"""The rules that only some methods support, each with the test for such a method."""
 TIME_TO_READ = timedelta(hours=24)
-"""Before a new question closes, at least. The charter may ask for more. It is never more than half of the poll's
-time."""
+"""The usual minimum time between an edit and the deadline. See `get_time_to_read`."""
 
 
 def lacks(ruled: Ruled) -> tuple[str, ...]:
-    """The method and the rules that no poll can apply yet; empty where it can be held."""
+    """List the method and rules of a charter that polls cannot apply.
+
+    Args:
+        rule_values: The rules for one method, by name.
+
+    Returns:
+        Their names. Empty if a poll can be held under these rules.
+    """
     method = str(ruled["method"])
     if method not in _METHODS:
         return (method, *(name for name in ruled if name not in _KNOWN))
     poll_method = VotingMethod(method)
-    unfit = {name for name, fits in _FITS.items() if not fits(poll_method)}
+    unsupported = {name for name, fits in _FITS.items() if not fits(poll_method)}
     if ruled.get("counting") != TallyMethod.DEBIAN:
-        unfit.add("ratio")
-    return tuple(name for name in ruled if name not in _KNOWN or name in unfit)
+        unsupported.add("ratio")
+    return tuple(name for name in ruled if name not in _KNOWN or name in unsupported)
 
 
 @frozen
 class Bounds:
-    """The charter in force, and its terms for polls of one kind."""
+    """A charter, with its policy for one kind of poll."""
 
     kept: StoredCharter
     charter: Charter
@@ -66,35 +73,37 @@ class Bounds:
     terms: PollPolicy
 
     def lasting(self, otherwise: timedelta) -> timedelta:
-        """How long a poll is open unless somebody says so: what the charter calls usual, or `otherwise`, as
-        far as that is not too short for it."""
+        """Return the charter's usual duration or, without one, `fallback` raised to the charter's minimum."""
         return self.terms.usual or max(self.terms.minimum or otherwise, otherwise)
 
     def method(self, options: Sequence[str], *, decides: bool = False) -> VotingMethod | None:
-        """The usual method for a poll with, or without, options of its own; if it `decides`, one whose
-        result people do not have to interpret."""
-        fitting = [each for each in self.methods if each.has_options == bool(options)]
-        return next((each for each in fitting if each.traits.decides or not decides), None)
+        """Return the charter's first method that suits a poll with, or without, options of its own.
+
+        With `must_decide`, methods whose result needs interpretation are skipped.
+        """
+        candidates = [method for method in self.methods if method.has_options == bool(options)]
+        return next((method for method in candidates if method.traits.decides or not decides), None)
 
     @property
     def methods(self) -> tuple[VotingMethod, ...]:
-        """Those of the charter by which polls can be held."""
+        """The charter's methods under which polls can be held."""
         return tuple(VotingMethod(name) for name in self.terms.methods if not lacks(self.terms.ruled(name)))
 
     def rules(self, method: VotingMethod) -> PollRules | None:
-        """What the charter asks of a poll by this method; None where it does not have the method."""
-        if method.value not in self.terms.methods or lacks(ruled := self.terms.ruled(method.value)):
+        """Return the charter's rules for a method, or None if it lacks the method or they are unsupported."""
+        if method.value not in self.terms.methods or lacks(rule_values := self.terms.ruled(method.value)):
             return None
-        return PollRules.from_json(ruled)
+        return PollRules.from_json(rule_values)
 
     def source(self, name: str) -> LazyText:
-        """Where the term comes from, in words."""
+        """Format the source of the named rule, for citing in a message."""
         return source(self.charter, name, self.kind)
 
 
 def source(charter: Charter, name: str, kind: str) -> LazyText:
+    """Format the source that a charter gives for one of its rules, for citing in a message."""
     text = charter.source(name, kind)
-    if not text:  # What it leaves unsaid is the threshold of a vote.
+    if not text:  # The only rule without a source is the default threshold of a vote.
         return Text("a majority")
     if text.startswith("our choice"):
         return Text("our choice")
@@ -102,7 +111,12 @@ def source(charter: Charter, name: str, kind: str) -> LazyText:
 
 
 def terms_of(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
-    """What the charter of the poll says of polls of its kind."""
+    """Return the policy that a poll's charter sets for polls of its kind.
+
+    Args:
+        tx: The unit of work.
+        poll: The poll. Its own charter applies, even if the group has adopted another since.
+    """
     poll_charter = charters.of_poll(tx, poll.id)
     return load_charter(poll_charter.rules).of(poll_charter.kind)
 
@@ -110,7 +124,10 @@ def terms_of(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
 def bounds_of(
     tx: UnitOfWork, group_id: int, kind: str, faults: list[FieldError], stored: StoredCharter | None = None
 ) -> Bounds:
-    """The charter in force, or the one that is `stored`. A kind of poll that it does not know is a fault."""
+    """Return the limits of the charter in force, or of `stored`, for a kind of poll.
+
+    An unknown kind adds to `errors`, and the default policy is used.
+    """
     stored = stored or charters.get_current(tx, group_id)
     charter = load_charter(stored.rules)
     if kind and kind not in charter.kinds:
@@ -124,19 +141,19 @@ def bounds_of(
 
 
 def binds(bounds: Bounds, method: VotingMethod, proposal: Open, faults: list[FieldError]) -> bool:
-    """Whether a poll by this method would bind the group."""
-    terms = bounds.terms
-    within = method in bounds.methods
-    if not within and (proposal.binding or bounds.kind):
+    """Return whether a poll by this method would bind the group. Conflicts with the charter add to `errors`."""
+    policy = bounds.terms
+    is_charter_method = method in bounds.methods
+    if not is_charter_method and (proposal.binding or bounds.kind):
         faults.append(FieldError("method", _other_method(bounds)))
-    elif within and proposal.binding and terms.binding is False:
+    elif is_charter_method and proposal.binding and policy.binding is False:
         text = Text(
             "Under your rules polls only advise ({source}). Leave out {binding}.",
             source=bounds.source("binding"),
             binding=Code("binding:yes"),
         )
         faults.append(FieldError("binding", text))
-    return terms.binding is not False and within if proposal.binding is None else proposal.binding
+    return policy.binding is not False and is_charter_method if proposal.binding is None else proposal.binding
 
 
 def _other_method(bounds: Bounds) -> LazyText:
@@ -152,19 +169,21 @@ def _other_method(bounds: Bounds) -> LazyText:
 
 
 def too_short(bounds: Bounds, at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[FieldError]:
-    minimum, length = bounds.terms.minimum, closes_at - opens_at
-    if minimum and length < minimum:
+    """Yield an error, with a suggested deadline, if a poll is shorter than the charter's minimum."""
+    minimum, duration = bounds.terms.minimum, closes_at - opens_at
+    if minimum and duration < minimum:
         needed = format_duration(minimum)
         text = Text(
-            "The rules need {needed}. Your poll has {given}.", needed=needed, given=format_duration(length)
+            "The rules need {needed}. Your poll has {given}.", needed=needed, given=format_duration(duration)
         )
-        # What opens at once opens when the button is pressed.
+        # A poll that opens at once does so when the button is clicked, so its deadline is relative.
         hours = int(minimum / timedelta(hours=1))
-        enough = f"in {hours} hours" if opens_at == at else f"{opens_at + minimum:%Y-%m-%dT%H:%MZ}"
-        yield FieldError("closes", text, ((Text("Use {needed}", needed=needed), enough),), edits=True)
+        suggestion = f"in {hours} hours" if opens_at == at else f"{opens_at + minimum:%Y-%m-%dT%H:%MZ}"
+        yield FieldError("closes", text, ((Text("Use {needed}", needed=needed), suggestion),), edits=True)
 
 
 def wrong_visibility(bounds: Bounds, visibility: Visibility) -> Iterator[FieldError]:
+    """Yield an error if the charter does not allow this visibility of votes."""
     required = bounds.terms.visibility
     if bounds.terms.cap and visibility is Visibility.SECRET:
         text = Text(
@@ -184,11 +203,11 @@ def wrong_visibility(bounds: Bounds, visibility: Visibility) -> Iterator[FieldEr
 
 
 _PARAMETERS = {"counting": "rule", "houses": "threshold", "ratio": "threshold"}
-"""Rules that are typed under other names than they are kept under."""
+"""The command parameters that are named differently from the rules that they set."""
 
 
 def tightened(bounds: Bounds, base: PollRules, typed: dict[str, Any], faults: list[FieldError]) -> PollRules:
-    """The charter's rules with what was typed, which may ask for more."""
+    """Return the charter's rules with the requested changes. Each one that weakens them adds to `errors`."""
     rules = replace(base, **typed)
     faults += [
         FieldError(_PARAMETERS.get(name, name), _too_little(bounds, base, name))
@@ -199,8 +218,10 @@ def tightened(bounds: Bounds, base: PollRules, typed: dict[str, Any], faults: li
 
 
 def _weaker(bounds: Bounds, rules: PollRules, base: PollRules) -> tuple[str, ...]:
-    """In what the rules of a poll ask for less. How rankings are counted, and what carries a motion in the houses, is
-    free where the charter does not say it."""
+    """List the rules in which a poll is weaker than the charter.
+
+    The tally method and the thresholds of houses are free unless the charter sets them.
+    """
     if not bounds.terms.counting:
         base = replace(base, counting=rules.counting, places=rules.places)
     if not bounds.terms.houses:
@@ -211,18 +232,18 @@ def _weaker(bounds: Bounds, rules: PollRules, base: PollRules) -> tuple[str, ...
 def _too_little(bounds: Bounds, base: PollRules, name: str) -> LazyText:
     value = getattr(base, name)
     if isinstance(value, Threshold):
-        words: LazyText = threshold_words(value)
+        required: LazyText = threshold_words(value)
     else:
-        words = Text("{asked}", asked=Code(str(bounds.terms.ruled(base.method).get(name, value))))
+        required = Text("{asked}", asked=Code(str(bounds.terms.ruled(base.method).get(name, value))))
     return Text(
         "Your rules ask for {asked} ({source}). A poll can ask for more, not for less.",
-        asked=words,
+        asked=required,
         source=bounds.source(name),
     )
 
 
 def check_roll(bounds: Bounds, roll: Sequence[RollSize]) -> None:
-    """Raises CommandError for a roll on which the charter cannot be kept."""
+    """Check that a roll has members from as many stakeholder groups as the charter requires."""
     present, needed = _groups(roll), bounds.terms.represented or 0
     if present < needed:
         text = Text(
@@ -241,34 +262,37 @@ def _groups(roll: Sequence[RollSize]) -> int:
 
 
 def bounds_now(tx: UnitOfWork, poll: Poll) -> Bounds:
-    """The charter under which a planned poll opens: the one in force now."""
+    """Return the limits under which a scheduled poll opens, which are those of the charter now in force."""
     stored = charters.get_current(tx, poll.group_id)
     charter, kind = load_charter(stored.rules), charters.of_poll(tx, poll.id).kind
-    is_ruled = kind in ("", *charter.kinds) and not poll.is_check_in
-    return Bounds(stored, charter, kind, charter.of(kind) if is_ruled else PollPolicy())
+    is_governed = kind in ("", *charter.kinds) and not poll.is_check_in
+    return Bounds(stored, charter, kind, charter.of(kind) if is_governed else PollPolicy())
 
 
 def still_fits(
     bounds: Bounds, poll: Poll, rules: PollRules, lasts: timedelta, roll: Sequence[RollSize]
 ) -> bool:
-    """Whether a poll that was planned under another charter may open under this one."""
-    terms = bounds.terms
+    """Return whether a poll that was scheduled under an earlier charter may open under these limits."""
+    policy = bounds.terms
     base = bounds.rules(rules.method)
     if base is None:
         return not poll.binding and not bounds.kind
     return (
         not _weaker(bounds, rules, base)
-        and lasts >= (terms.minimum or timedelta(0))
-        and terms.visibility in ("", poll.visibility)
-        and (terms.reasons != Reasons.REQUIRED or poll.reasons == Reasons.REQUIRED)
-        and not (poll.binding and terms.binding is False)
-        and _groups(roll) >= (terms.represented or 0)
+        and lasts >= (policy.minimum or timedelta(0))
+        and policy.visibility in ("", poll.visibility)
+        and (policy.reasons != Reasons.REQUIRED or poll.reasons == Reasons.REQUIRED)
+        and not (poll.binding and policy.binding is False)
+        and _groups(roll) >= (policy.represented or 0)
     )
 
 
 def time_to_read(tx: UnitOfWork, poll: Poll) -> timedelta:
-    """How long it stays open after an edit, at least. Where silence counts as agreement, half of the poll's time:
-    nobody agrees by not having looked again."""
-    lasting = poll.closes_at - poll.opens_at
+    """Return how long a poll must stay open after an edit.
+
+    It is a day or the charter's minimum, whichever is longer, but at most half of the poll's duration.
+    Where silence is consent it is always half, so that nobody agrees merely by not looking again.
+    """
+    duration = poll.closes_at - poll.opens_at
     minimum = terms_of(tx, poll).minimum or timedelta()
-    return lasting / 2 if load_rules(poll.rules).assents else min(max(TIME_TO_READ, minimum), lasting / 2)
+    return duration / 2 if load_rules(poll.rules).assents else min(max(TIME_TO_READ, minimum), duration / 2)

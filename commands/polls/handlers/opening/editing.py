@@ -1,4 +1,4 @@
-"""Changes to an open poll: another question, or once a later close. Each has limits, and is on the record."""
+"""Editing a poll's texts and moving its deadline. Each change is limited and recorded in the audit log."""
 
 from __future__ import annotations
 
@@ -62,15 +62,15 @@ LATE = timedelta(hours=24)
 TIME_TO_ANSWER = timedelta(hours=48)
 """How long a poll stays open after a late objection."""
 _SPARE = timedelta(hours=1)
-"""A timer may be late."""
+"""The margin for a job that runs late."""
 MOST_CORRECTED = 5
-"""Words in one correction. Voters are told each of them."""
+"""The limit for one spelling correction, because voters are told every word."""
 NOTHING = "-"
-"""Typed to take a text or a link away."""
+"""What a user types to remove a text or a link."""
 
 
 def edit_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Filled in with the question as it is, and the answers that the poll brought itself."""
+    """Prefill the edit form with the poll's current texts and, if it has its own, its options."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return form
@@ -78,17 +78,20 @@ def edit_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form:
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "options"))
     options: Iterable[str] = poll.options
     if poll.method == VotingMethod.AVAILABILITY:
-        clock = get_timezone(ctx.locale.zone)
+        timezone = get_timezone(ctx.locale.zone)
         options = (
-            each if is_day(each) else f"{moment(each).astimezone(clock):%Y-%m-%d %H:%M}"
-            for each in poll.options
+            slot if is_day(slot) else f"{moment(slot).astimezone(timezone):%Y-%m-%d %H:%M}"
+            for slot in poll.options
         )
     return form.filled({"question": poll.question, "options": "\n".join(options), **Asked.of(poll)})
 
 
 def amend(ctx: CommandContext[UnitOfWork], command: Amend) -> Reply:
-    """Nobody is counted for a question that they did not answer. Who has voted is asked again, unless only the spelling
-    changes."""
+    """Edit a poll's texts or raise its quorum.
+
+    Nobody is counted on a question that they did not see, so voters are asked again unless only the
+    spelling changes.
+    """
     poll = command.poll
     may_amend(ctx, poll)
     if ctx.is_typed and is_date(command.question) and not either(command.question):
@@ -102,12 +105,27 @@ def amend(ctx: CommandContext[UnitOfWork], command: Amend) -> Reply:
 def reword_part(
     ctx: CommandContext[UnitOfWork], part: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]
 ) -> Reply:
-    """An edit that another feature has allowed. The wording takes the place of the text below the heading, or of the
-    whole part where it has none. `facts`: more for its entry in the record. Raises CommandError."""
-    is_cut = part.question.endswith("…") and part.text.startswith(part.question[:-1])
-    has_heading = bool(part.text) and not is_cut
-    new = PartText(part.part, part.question, wording) if has_heading else part_from(part.part, wording)
-    return _edit(ctx, Amend(poll=part, question=new.title, text=new.text or NOTHING, reason=reason), facts)
+    """Replace the wording of an item, as an edit that the calling feature has already authorised.
+
+    Args:
+        ctx: The editor's context.
+        item: The item.
+        wording: Replaces the text below the heading, or the whole item if it has no heading.
+        reason: The reason for the audit log.
+        facts: Additional facts for the audit entry.
+
+    Returns:
+        The confirmation for the editor.
+
+    Raises:
+        CommandError: Nothing changes, or the deadline is too close for an edit.
+    """
+    is_truncated = part.question.endswith("…") and part.text.startswith(part.question[:-1])
+    has_heading = bool(part.text) and not is_truncated
+    item_text = PartText(part.part, part.question, wording) if has_heading else part_from(part.part, wording)
+    return _edit(
+        ctx, Amend(poll=part, question=item_text.title, text=item_text.text or NOTHING, reason=reason), facts
+    )
 
 
 def _edit(ctx: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, AuditValue]) -> Reply:
@@ -116,34 +134,37 @@ def _edit(ctx: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, Au
     question, is_proposal = command.question or poll.question, poll.is_graded and not poll.parts
     texts: dict[str, Any] = {
         "question": question,
-        **{name: _amended(typed, before[name]) for name, typed in Asked.of(command).items()},
-        # What gets the points is the proposal itself.
+        **{name: _amended(raw, before[name]) for name, raw in Asked.of(command).items()},
+        # In a scored poll without items, the only option is the proposal itself.
         "options": (question,) if is_proposal else _new_answers(ctx, poll, command.options),
     }
     if texts["link"] and not is_public_url(texts["link"]):
         raise invalid_argument("link", invalid_url_text())
-    was = {name: value for name, value in before.items() if value != texts[name]}
-    if not was and command.quorum is None:
+    old_values = {name: value for name, value in before.items() if value != texts[name]}
+    if not old_values and command.quorum is None:
         raise CommandError(Text("This changes nothing. Write the new question."))
-    is_answered = vote_invalidation.is_answered(tx, poll)
-    if is_answered and command.quorum is not None:
+    has_votes = vote_invalidation.is_answered(tx, poll)
+    if has_votes and command.quorum is not None:
         raise invalid_argument("quorum", Text("People have voted already. The rules stay as they are."))
     rules = get_rules(poll) if command.quorum is None else _with_quorum(poll, command.quorum)
-    if not was:
+    if not old_values:
         require_change(get_rules(poll), rules, join_sentences(*participation(rules, get_roll(poll))))
-    keeps = command.spelling and bool(was) and is_answered
-    words = _corrected_words(tx, poll, texts) if keeps else ()
+    keeps_votes = command.spelling and bool(old_values) and has_votes
+    words = _corrected_words(tx, poll, texts) if keeps_votes else ()
     if poll.state == PollStatus.OPEN:
         leave_time(tx, ctx.now, poll)
-    translations = poll.translations if keeps or was.keys() <= {"link"} else ""
+    translations = poll.translations if keeps_votes or old_values.keys() <= {"link"} else ""
     edited = poll.model_copy(
         update={**texts, "translations": translations, "rules": json.dumps(rules.to_json())}
     )
-    is_new_question = not keeps and poll.state == PollStatus.OPEN
-    if is_new_question:  # Few votes decide only what people had time to read.
+    is_new_question = not keeps_votes and poll.state == PollStatus.OPEN
+    if is_new_question:  # The reduced quorum applies only to a text that people had time to read.
         rules = apply_quorum(tx, edited, poll.opens_at, poll.closes_at, ctx.now)
     effect = vote_invalidation.effect_of(
-        ctx, edited, text_versions.EVERYBODY if was and not keeps else None, tells_all=keeps
+        ctx,
+        edited,
+        text_versions.EVERYBODY if old_values and not keeps_votes else None,
+        tells_all=keeps_votes,
     )
     facts: dict[str, AuditValue] = {**texts, "options": [*texts["options"]], **more}
     if rules != get_rules(poll):
@@ -153,22 +174,24 @@ def _edit(ctx: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, Au
     row = polls.get_row(tx, poll.id)
     row.sqlmodel_update(texts)
     row.translations, row.rules = translations, json.dumps(rules.to_json())
-    if keeps:
+    if keeps_votes:
         row.corrected_at = ctx.now
     elif is_new_question:
         row.edited_at = ctx.now
-    if keeps and poll.part_of is not None:
+    if keeps_votes and poll.part_of is not None:
         polls.get_row(tx, poll.part_of).corrected_at = ctx.now
-    counted = len(effect.affected) - effect.asked_again
-    edit = Edit(was=was, words=words, part=poll.part, returns=counted > 0 and not keeps)
-    kind = ChangeKind.CORRECTED if keeps else ChangeKind.AMENDED
+    still_counted = len(effect.affected) - effect.asked_again
+    edit = Edit(was=old_values, words=words, part=poll.part, returns=still_counted > 0 and not keeps_votes)
+    kind = ChangeKind.CORRECTED if keeps_votes else ChangeKind.AMENDED
     vote_invalidation.save(ctx, poll, effect, kind, edit, facts, command.reason)
-    changed: LazyText = verbatim(texts["question"])
+    summary: LazyText = verbatim(texts["question"])
     if command.quorum is not None:
-        changed = join_sentences(*participation(rules, get_roll(poll)))
-    told = confirmations.after_edit(poll, effect.asked_again, counted, kept=keeps)
+        summary = join_sentences(*participation(rules, get_roll(poll)))
+    notices = confirmations.after_edit(poll, effect.asked_again, still_counted, kept=keeps_votes)
     removed = views.removed(poll) if translations != poll.translations else ()
-    return Reply((confirmations.amended(changed), *told, *removed, *still_comes(tx, poll, was_edited=True)))
+    return Reply(
+        (confirmations.amended(summary), *notices, *removed, *still_comes(tx, poll, was_edited=True))
+    )
 
 
 def _texts_of(poll: Poll) -> dict[str, Any]:
@@ -176,33 +199,43 @@ def _texts_of(poll: Poll) -> dict[str, Any]:
 
 
 def _with_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
-    """Its rules with a quorum that is higher, or the same. Raises CommandError."""
+    """Return a poll's rules with the given quorum, unless the current one is higher."""
     if poll.part_of is not None:
-        whole = Code(short_id("P", poll.number))
-        raise invalid_argument("quorum", Text("All parts have the same rules. Use {whole}.", whole=whole))
-    faults: list[FieldError] = []
-    share = share_of(quorum, roll_total(get_roll(poll)).available, faults)
-    if faults:
-        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
+        parent_code = Code(short_id("P", poll.number))
+        raise invalid_argument(
+            "quorum", Text("All parts have the same rules. Use {whole}.", whole=parent_code)
+        )
+    errors: list[FieldError] = []
+    share = share_of(quorum, roll_total(get_roll(poll)).available, errors)
+    if errors:
+        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
     old = get_rules(poll)
     return replace(old, quorum=max(share or old.quorum, old.quorum))
 
 
 def _corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) -> list[tuple[str, str]]:
-    """Each as it was and as it is. Raises CommandError if more changes than the spelling, also in several small steps."""
+    """List the old and new form of each corrected word.
+
+    Raises:
+        CommandError: More than the spelling changes, in this edit or together with earlier corrections.
+    """
     earlier = _texts_of(poll)
-    found = [_corrections(earlier, texts)]
+    corrections_by_version = [_corrections(earlier, texts)]
     for change in reversed(polls.list_changes(tx, poll.id)):
         edit = Edit.from_json(change.edit)
         if edit.part == poll.part and change.kind == ChangeKind.AMENDED:
             break
         if edit.part == poll.part and change.kind == ChangeKind.CORRECTED:
             earlier |= edit.was
-            found.append(_corrections(earlier, texts))
-    if found[0] is None or None in found or len(found[0]) > MOST_CORRECTED:
+            corrections_by_version.append(_corrections(earlier, texts))
+    if (
+        corrections_by_version[0] is None
+        or None in corrections_by_version
+        or len(corrections_by_version[0]) > MOST_CORRECTED
+    ):
         text = Text("This changes more than the spelling. Save it, and ask everybody again?")
         raise invalid_argument("spelling", text, (Text("Save and ask again"), "no"))
-    return found[0]
+    return corrections_by_version[0]
 
 
 def _corrections(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[tuple[str, str]] | None:
@@ -214,7 +247,7 @@ def _corrections(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[tu
 
 
 def _new_answers(ctx: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, ...]) -> tuple[str, ...]:
-    """The answers of the poll from now on. Raises CommandError."""
+    """Return the options that the poll has after the edit, or raise `CommandError` if they are invalid."""
     if not typed:
         return poll.options
     if not poll.options:
@@ -222,25 +255,25 @@ def _new_answers(ctx: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, 
             "options",
             Text("People answer yes or no here. For other answers, cancel this poll and ask again."),
         )
-    faults: list[FieldError] = []
+    errors: list[FieldError] = []
     method = VotingMethod(poll.method)
-    options = stored_answers(ctx, method, typed, ctx.now, faults)
-    faults += wrong_options(method, options)
-    if len(options) <= (places := get_rules(poll).places):
-        faults.append(
-            FieldError("options", Text("To elect {seats}, write more answers than that.", seats=places))
+    options = stored_answers(ctx, method, typed, ctx.now, errors)
+    errors += wrong_options(method, options)
+    if len(options) <= (seats := get_rules(poll).places):
+        errors.append(
+            FieldError("options", Text("To elect {seats}, write more answers than that.", seats=seats))
         )
-    if faults:
-        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
+    if errors:
+        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
     return options
 
 
 def _is_a_date(poll: Poll, typed: str) -> CommandError:
-    """`edit "10 dec 9:00"`: a date is no question."""
-    later = make_poll_button(poll, Text("More time"), "poll extend", until=typed, window="yes")
-    edit = make_poll_button(poll, Text("Edit question"), "poll amend", question=typed, window="yes")
+    """Return the error for `edit "10 dec 9:00"`, where the user probably meant to extend the poll."""
+    extend_button = make_poll_button(poll, Text("More time"), "poll extend", until=typed, window="yes")
+    edit_button = make_poll_button(poll, Text("Edit question"), "poll amend", question=typed, window="yes")
     text = Text("“{date}” is a date. What do you want to change?", date=typed)
-    return CommandError(text, ErrorCode.INCOMPLETE, buttons=(later, edit))
+    return CommandError(text, ErrorCode.INCOMPLETE, buttons=(extend_button, edit_button))
 
 
 def _amended(typed: str, before: str) -> str:
@@ -248,54 +281,78 @@ def _amended(typed: str, before: str) -> str:
 
 
 def leave_time(tx: UnitOfWork, at: datetime, poll: Poll) -> None:
-    """Raises CommandError if the poll closes too soon for a new question."""
+    """Check that voters would have enough time to read an edit before the deadline.
+
+    Args:
+        tx: The unit of work.
+        edited_at: When the edit takes effect, timezone-aware.
+        poll: The poll or item.
+
+    Raises:
+        CommandError: The deadline is too close. The error offers an extension if one is possible.
+    """
     if poll.closes_at - at < time_to_read(tx, poll):
-        whole = polls.get_parent_poll(tx, poll)
-        more = () if whole.extended else (make_poll_button(whole, Text("More time"), "poll extend"),)
+        parent = polls.get_parent_poll(tx, poll)
+        buttons = () if parent.extended else (make_poll_button(parent, Text("More time"), "poll extend"),)
         raise CommandError(
             Text(
                 "This poll closes {closes}. That is too soon for a new question.",
                 closes=RelativeTime(poll.closes_at),
             ),
-            buttons=more,
+            buttons=buttons,
         )
 
 
 def keep_open_for_edit(
     ctx: CommandContext[UnitOfWork], part: Poll, at: datetime, reason: str
 ) -> datetime | None:
-    """Moves the close of the whole if an edit `at` that moment would come too late. Returns the new close, if any.
-    Raises CommandError where the rules fix it."""
-    tx, whole = ctx.tx, polls.get_parent_poll(ctx.tx, part)
-    if whole.closes_at - at >= time_to_read(tx, whole):
+    """Move the deadline of an item's parent if voters would have too little time to read an edit.
+
+    Args:
+        ctx: The editor's context.
+        item: The item that will be edited.
+        edited_at: When the edit will take effect, timezone-aware.
+        reason: The reason for the audit log.
+
+    Returns:
+        The new deadline, or None if there is enough time already.
+
+    Raises:
+        CommandError: The charter fixes the deadline, or the poll would be open for too long.
+    """
+    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, part)
+    if parent.closes_at - at >= time_to_read(tx, parent):
         return None
-    terms, at = terms_of(tx, whole), at + _SPARE
+    policy, at = terms_of(tx, parent), at + _SPARE
     until = at + (
-        at - whole.opens_at if get_rules(whole).assents else max(TIME_TO_READ, terms.minimum or TIME_TO_READ)
+        at - parent.opens_at
+        if get_rules(parent).assents
+        else max(TIME_TO_READ, policy.minimum or TIME_TO_READ)
     )
-    if terms.fixed_close or until - whole.opens_at > LONGEST:
+    if policy.fixed_close or until - parent.opens_at > LONGEST:
         raise CommandError(
             Text(
                 "This poll closes {closes}. That is too soon for a new question.",
-                closes=RelativeTime(whole.closes_at),
+                closes=RelativeTime(parent.closes_at),
             )
         )
     until = until.replace(second=0, microsecond=0)
-    facts = stay_open(ctx, whole, until)
+    facts = stay_open(ctx, parent, until)
     log_poll_event(
-        ctx, whole, "poll.extended", ctx.membership.number, facts, reason=reason, change=ChangeKind.EXTENDED
+        ctx, parent, "poll.extended", ctx.membership.number, facts, reason=reason, change=ChangeKind.EXTENDED
     )
-    tx.write_deferred()  # Its parts follow it.
+    tx.write_deferred()  # Synchronise the items with the new deadline now.
     return until
 
 
 def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
+    """Move a poll's deadline to a later time, which is possible once."""
     poll, until = command.poll, command.until
     may_extend(ctx, poll)
     if until <= poll.closes_at:
-        closes = RelativeTime(poll.closes_at)
+        deadline = RelativeTime(poll.closes_at)
         raise invalid_argument(
-            "until", Text("This poll closes {closes}. Choose a later time.", closes=closes)
+            "until", Text("This poll closes {closes}. Choose a later time.", closes=deadline)
         )
     if until - poll.opens_at > LONGEST:
         raise invalid_argument("until", Text("A poll is open for {most} days at most.", most=LONGEST.days))
@@ -319,11 +376,12 @@ def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
 
 
 def close_as_before(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    """**Undo** of more time, while the first date has not passed. It can get more time once again.
+    """Undo an extension while the original deadline has not passed. The poll can then be extended again.
 
-    What only the later date allowed does not stay: fewer votes that decide, a late edit, an hour without voting.
+    Nothing that only the later deadline allowed may remain. A reduced quorum is raised again, and a later
+    edit, cancellation or late objection prevents the undo.
     """
-    tx, closes = ctx.tx, datetime.fromisoformat(before["closes"])
+    tx, closes_at = ctx.tx, datetime.fromisoformat(before["closes"])
     poll = polls.find_in_any_group(tx, before["poll"])
     if (
         poll is None
@@ -331,33 +389,45 @@ def close_as_before(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) 
         or poll.closes_at != datetime.fromisoformat(before["until"])
     ):
         raise undo_conflict_error()
-    every = (poll, *polls.list_items(tx, poll.id))
+    affected = (poll, *polls.list_items(tx, poll.id))
     if poll.digest != before["digest"] or any(
-        change.seq > before["seq"] for each in every for change in polls.list_changes(tx, each.id)
+        change.seq > before["seq"]
+        for affected_poll in affected
+        for change in polls.list_changes(tx, affected_poll.id)
     ):
         raise undo_conflict_error()
     recounted = audit.latest_of_kind(tx, poll.group_id, poll.short, "poll.recounted")
-    if recounted is not None and recounted.seq > before["seq"]:  # The others get time to look again.
+    # After a recount, the remaining voters need time to reconsider.
+    if recounted is not None and recounted.seq > before["seq"]:
         raise undo_conflict_error()
-    if closes <= ctx.now:
+    if closes_at <= ctx.now:
         raise undo_expired_error(Text("It would be closed by now."))
-    if any(each.raised_at > closes - LATE for each in objections.list_for_poll(tx, poll.id)):
+    if any(objection.raised_at > closes_at - LATE for objection in objections.list_for_poll(tx, poll.id)):
         raise undo_expired_error(Text("An objection needs time for its answer."))
-    facts = stay_open(ctx, poll.model_copy(update={"extended": False}), closes)
-    for each in every:
-        if each.ended_at is None and (each is poll or each.edited_at is not None):
-            needed = apply_quorum(tx, each, each.opens_at, closes, asked_at(each))
-            if needed.turnout > get_rules(each).turnout:
-                polls.get_row(tx, each.id).rules = json.dumps(needed.to_json())
-                facts = {**facts, "rules": needed.to_json()} if each is poll else facts
+    facts = stay_open(ctx, poll.model_copy(update={"extended": False}), closes_at)
+    for affected_poll in affected:
+        if affected_poll.ended_at is None and (affected_poll is poll or affected_poll.edited_at is not None):
+            rules = apply_quorum(
+                tx, affected_poll, affected_poll.opens_at, closes_at, asked_at(affected_poll)
+            )
+            if rules.turnout > get_rules(affected_poll).turnout:
+                polls.get_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
+                facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
     polls.forget_change(tx, poll.id, before["seq"])
     log_poll_event(ctx, poll, "poll.as-before", ctx.membership.number, facts)
     change_notices.retract_change_notice(tx, poll.group_id, before["seq"], ctx.now)
-    return Reply.of(Text("This poll closes {closes}.", closes=RelativeTime(closes)))
+    return Reply.of(Text("This poll closes {closes}.", closes=RelativeTime(closes_at)))
 
 
 def put_off(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """A late objection moves the close, once, unless published rules forbid that or the vote is about an office."""
+    """Postpone a poll's deadline, once, so that a late objection can get a response.
+
+    Nothing happens if the deadline is not close, the charter fixes it, or the vote is about an office.
+
+    Args:
+        ctx: The objector's context.
+        poll: The poll or item that was objected to.
+    """
     if poll.part_of is not None:
         poll = polls.get_parent_poll(ctx.tx, poll)
     if poll.people or poll.closes_at - ctx.now >= LATE or terms_of(ctx.tx, poll).fixed_close:
@@ -372,17 +442,20 @@ def put_off(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 def stay_open(
     ctx: CommandContext[UnitOfWork], poll: Poll, until: datetime, *, extended: bool = False
 ) -> Mapping[str, AuditValue]:
-    """Until a later close. `extended`: somebody asked for it, which is possible once. Returns what the record says."""
-    before = get_rules(poll)
-    rules = with_time(ctx.tx, poll, before, asked_at(poll), until)
-    written = json.dumps(rules.to_json())
+    """Set a poll's deadline, reschedule its jobs, and return the facts for the audit entry.
+
+    `extended` marks it as the one extension that a manager may request.
+    """
+    old_rules = get_rules(poll)
+    rules = with_time(ctx.tx, poll, old_rules, asked_at(poll), until)
+    rules_json = json.dumps(rules.to_json())
     row = polls.get_row(ctx.tx, poll.id)
-    row.closes_at, row.extended, row.rules = until, extended or poll.extended, written
+    row.closes_at, row.extended, row.rules = until, extended or poll.extended, rules_json
     cancel_closing_timers(ctx.tx, poll)
     add_closing_timers(ctx, poll, until)
-    return_places(ctx, poll.group_id)  # Somebody who was away may be here before the new close.
+    return_places(ctx, poll.group_id)  # An absent member may be back before the new deadline.
     facts: dict[str, AuditValue] = {
         "from": audit_chain.format_timestamp(poll.closes_at),
         "closes": audit_chain.format_timestamp(until),
     }
-    return facts if rules == before else {**facts, "rules": rules.to_json()}
+    return facts if rules == old_rules else {**facts, "rules": rules.to_json()}

@@ -1,4 +1,4 @@
-"""`/poll handover`: another facilitator takes over a poll, because the first one has an interest in it."""
+"""Reassigning a poll to a neutral facilitator, for example because its manager has an interest in it."""
 
 from __future__ import annotations
 
@@ -19,29 +19,30 @@ from storage.session import UnitOfWork
 
 
 def hand_over(ctx: CommandContext[UnitOfWork], command: Handover) -> Reply:
+    """Record that another facilitator manages a poll, and notify them."""
     poll, tx = command.poll, ctx.tx
     require_can_hand_over(ctx, poll)
-    taker, number = _taker(ctx, command), ctx.membership.number
-    handovers = interests.handovers(tx, poll.id)
-    if handovers and (handovers[-1][0], handovers[-1][2]) == (number, taker.number):
-        raise CommandError(Text("{name} looks after it already.", name=taker.name))
-    seq = log_poll_event(ctx, poll, "poll.handed", number, {"to": taker.number})
-    interests.hand_over(tx, poll.id, seq, number, taker.number)
-    delivery_log.wake(tx, taker.person_id, ctx.now)
-    return Reply(conflicts.handed_over(poll.question, taker.name))
+    new_manager, number = _taker(ctx, command), ctx.membership.number
+    reassignments = interests.handovers(tx, poll.id)
+    if reassignments and (reassignments[-1][0], reassignments[-1][2]) == (number, new_manager.number):
+        raise CommandError(Text("{name} looks after it already.", name=new_manager.name))
+    seq = log_poll_event(ctx, poll, "poll.handed", number, {"to": new_manager.number})
+    interests.hand_over(tx, poll.id, seq, number, new_manager.number)
+    delivery_log.wake(tx, new_manager.person_id, ctx.now)
+    return Reply(conflicts.handed_over(poll.question, new_manager.name))
 
 
 def _taker(ctx: CommandContext[UnitOfWork], command: Handover) -> Member:
-    """The facilitator who takes over. Raises CommandError for somebody who is not neutral either."""
-    who = command.who
-    seat = None if who.seat_id is None else memberships.find_member(ctx.tx, who.seat_id)
-    if seat is None:
-        raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=ctx.group.name))
-    if seat.number == ctx.membership.number:
+    """Return the facilitator that the command names, or raise `CommandError` unless they are neutral."""
+    person = command.who
+    membership = None if person.seat_id is None else memberships.find_member(ctx.tx, person.seat_id)
+    if membership is None:
+        raise not_found(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
+    if membership.number == ctx.membership.number:
         raise invalid_argument("who", Text("That is you. Name another facilitator."))
-    if not seat.is_present or seat.role.rank < Role.FACILITATOR.rank:
-        raise invalid_argument("who", Text("{name} is not a facilitator here.", name=seat.name))
-    if why_not_neutral(ctx.tx, command.poll, seat.number) is not None:
-        text = Text("{name} is not neutral in this poll. Name another facilitator.", name=seat.name)
+    if not membership.is_present or membership.role.rank < Role.FACILITATOR.rank:
+        raise invalid_argument("who", Text("{name} is not a facilitator here.", name=membership.name))
+    if why_not_neutral(ctx.tx, command.poll, membership.number) is not None:
+        text = Text("{name} is not neutral in this poll. Name another facilitator.", name=membership.name)
         raise invalid_argument("who", text)
-    return seat
+    return membership

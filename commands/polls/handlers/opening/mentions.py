@@ -1,4 +1,4 @@
-"""The card of a poll can notify everybody who can vote by a role: once a day, and only by facilitators."""
+"""Mentioning the voting roles on a poll's card, which facilitators may do once a day."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MENTION = "mention"
 
 
 def must_be_allowed(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError."""
+    """Check that the caller is a facilitator, the group has voting roles, and none was mentioned for a day."""
     if ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
         raise invalid_argument(MENTION, Text("Only facilitators can mention everyone."))
     if not role_mappings.voting(ctx.tx, ctx.group.id):
@@ -30,7 +30,7 @@ def must_be_allowed(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def offered(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
-    """The tick is left out where it is not possible, or nobody would hear it."""
+    """Remove the mention checkbox from a form if mentioning is not allowed or would notify nobody."""
     try:
         must_be_allowed(ctx)
         if ctx.request.known.rings_roles:
@@ -39,7 +39,7 @@ def offered(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
         pass
     return form.map_fields(
         lambda field: (
-            replace(field, choices=tuple(each for each in field.choices if each.value != MENTION))
+            replace(field, choices=tuple(choice for choice in field.choices if choice.value != MENTION))
             if field.input is FieldType.TICKS
             else field
         )
@@ -47,13 +47,13 @@ def offered(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
 
 
 def roles(tx: UnitOfWork, poll: PollBase, address: str) -> tuple[str, ...]:
-    """Whom its card notifies in a channel."""
+    """List the platform roles that a poll's card mentions in a channel."""
     if not poll.mentions:
         return ()
-    where = ChannelRef.parse(address)
-    space = str(ChannelRef(where.platform, where.space, ""))
+    channel = ChannelRef.parse(address)
+    workspace = str(ChannelRef(channel.platform, channel.space, ""))
     return tuple(
-        mark.mark
-        for mark in role_mappings.list_for_group(tx, poll.group_id)
-        if mark.votes and mark.space == space
+        mapping.mark
+        for mapping in role_mappings.list_for_group(tx, poll.group_id)
+        if mapping.votes and mapping.space == workspace
     )

@@ -1,4 +1,4 @@
-"""What single methods need when a poll is opened, and what they show besides their votes."""
+"""Options and validation that are specific to one voting method, including the times of availability polls."""
 
 from __future__ import annotations
 
@@ -43,15 +43,15 @@ _MOST_OF_A_DAY = timedelta(hours=22)
 def rules_of_method(
     bounds: Bounds, method: VotingMethod, command: Open, faults: list[FieldError]
 ) -> dict[str, Any]:
-    """The fields of `Rules` that this method alone takes, as they were typed."""
+    """Return the requested `PollRules` fields that only this method takes. Invalid ones add to `errors`."""
     if method is not VotingMethod.RANKED and (command.rule or command.seats):
         text = Text("This is for {methods} only. Leave it out.", methods=Code("method:ranked"))
         faults.append(FieldError("rule" if command.rule else "seats", text))
         return {}
-    typed: dict[str, Any] = {}
+    requested: dict[str, Any] = {}
     if method is VotingMethod.RANKED and _is_ratio(command.threshold):
         if (command.rule or bounds.terms.counting) == TallyMethod.DEBIAN:
-            typed["ratio"] = parse_ratio(command.threshold)
+            requested["ratio"] = parse_ratio(command.threshold)
         else:
             rule = Code(f"rule:{TallyMethod.DEBIAN.value}")
             text = Text(
@@ -59,18 +59,18 @@ def rules_of_method(
             )
             faults.append(FieldError("threshold", text))
     elif method is VotingMethod.HOUSES and command.threshold and not _is_ratio(command.threshold):
-        typed["houses"] = read_ways(command.threshold)
+        requested["houses"] = read_ways(command.threshold)
     else:
         faults += _wrong_threshold(method, "threshold", command.threshold)
     faults += _wrong_threshold(method, "group_threshold", command.group_threshold)
     if command.rule:
-        typed["counting"] = command.rule
+        requested["counting"] = command.rule
     if command.seats > 1:
-        typed["places"] = command.seats
-        if wrong := _wrong_places(command):
-            faults.append(FieldError("seats", wrong))
+        requested["places"] = command.seats
+        if problem := _wrong_places(command):
+            faults.append(FieldError("seats", problem))
             return {}
-    return typed
+    return requested
 
 
 def _is_ratio(typed: str) -> bool:
@@ -110,30 +110,30 @@ def _wrong_places(command: Open) -> Text | None:
 
 
 def check_reach(rules: PollRules, roll: Sequence[RollSize]) -> None:
-    """Raises CommandError for rules that ask for more people, or stakeholder groups, than there are."""
-    seats, add = roll_total(roll).seats, Code("/member add")
+    """Check that a roll has as many voters and stakeholder groups as the rules need."""
+    voters, add_command = roll_total(roll).seats, Code("/member add")
     groups = sum(1 for size in roll if size.stakeholder and size.seats)
     if rules.method is VotingMethod.HOUSES and groups < 2:
         text = Text(
             "Each stakeholder group is a house, and two are needed. Ask people to join: {join}",
             join=Code("/member join"),
         )
-    elif rules.counting is TallyMethod.DEBIAN and (quorum := quorum_of(seats)) > seats:
+    elif rules.counting is TallyMethod.DEBIAN and (quorum := quorum_of(voters)) > voters:
         text = Text(
             "Debian's rule needs {quorum} people, and {n} can vote. Choose another rule, or"
             " add members: {add}",
-            n=seats,
+            n=voters,
             quorum=quorum,
-            add=add,
+            add=add_command,
         )
-    elif rules.secret and seats < LEAST_SECRET:
+    elif rules.secret and voters < LEAST_SECRET:
         text = Text("A secret vote needs others to hide among, and only one person can vote here yet.")
-    elif rules.least > seats:
+    elif rules.least > voters:
         text = Text(
             "{needed} people must agree, and {n} can vote. Ask for fewer, or add members: {add}",
-            n=seats,
+            n=voters,
             needed=rules.least,
-            add=add,
+            add=add_command,
         )
     else:
         return
@@ -143,62 +143,72 @@ def check_reach(rules: PollRules, roll: Sequence[RollSize]) -> None:
 def moments(
     ctx: CommandContext[UnitOfWork], options: Sequence[str], opens_at: datetime, faults: list[FieldError]
 ) -> tuple[str, ...]:
-    """The answers of a search for a meeting time as moments or whole days, in order, read on the asker's clock."""
-    read: set[str] = set()
-    for typed in options:
+    """Parse the options of an availability poll, in the proposer's time zone, into sorted time slots.
+
+    An option that is unclear or not after `opens_at` adds to `errors`, and the result is then empty.
+    """
+    slots: set[str] = set()
+    for raw in options:
         try:
-            stamp = _stamp(ctx, typed, ctx.now)
+            slot = _stamp(ctx, raw, ctx.now)
         except (AmbiguousDateError, DateParseError):
             example = Code(Text('options:"3 march 14:00 | 4 march 09:00"'))
             text = Text(
-                "“{typed}” is no clear time. Write day and hour: {example}", typed=typed, example=example
+                "“{typed}” is no clear time. Write day and hour: {example}", typed=raw, example=example
             )
         else:
-            read.add(stamp)
-            if moment(stamp) > opens_at:
+            slots.add(slot)
+            if moment(slot) > opens_at:
                 continue
             text = Text(
-                "{moment} has passed before the poll opens. Choose a later time.", moment=moment(stamp)
+                "{moment} has passed before the poll opens. Choose a later time.", moment=moment(slot)
             )
-            if is_day(stamp):
-                text = Text("“{typed}” is too soon for a poll. Choose a later day.", typed=typed)
+            if is_day(slot):
+                text = Text("“{typed}” is too soon for a poll. Choose a later day.", typed=raw)
         faults.append(FieldError("options", text))
         return ()
-    return tuple(sorted(read))
+    return tuple(sorted(slots))
 
 
 def times_as_numbers(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> str:
-    """An answer to a search for a meeting time, with numbers in the place of dates: `thu 3 dec 14:00, friday maybe`. A
-    day alone stands for all its times. Where something is no date of the poll, it is left as it is."""
-    items: list[str] = []
-    for item in parse_list(typed):
-        date, _, mark = item.rpartition(" ")
-        is_marked = is_mark(VotingMethod.AVAILABILITY, mark)
-        found = [] if item.isdecimal() else _options_at(ctx, options, date if is_marked else item)
-        if not found:
+    """Replace the dates in an availability vote, such as `thu 3 dec 14:00, friday maybe`, with option numbers.
+
+    A day stands for all of its options. If any entry is not a date of the poll, the text is returned unchanged.
+    """
+    choices: list[str] = []
+    for entry in parse_list(typed):
+        date, _, rating = entry.rpartition(" ")
+        has_rating = is_mark(VotingMethod.AVAILABILITY, rating)
+        numbers = [] if entry.isdecimal() else _options_at(ctx, options, date if has_rating else entry)
+        if not numbers:
             return typed
-        items += [f"#{number}={mark if is_marked else 'yes'}" for number in found]
-    return join_list(items)
+        choices += [f"#{number}={rating if has_rating else 'yes'}" for number in numbers]
+    return join_list(choices)
 
 
 def _span(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> tuple[datetime, datetime]:
-    """The first and the last moment that is meant. Raises AmbiguousDateError and DateParseError."""
-    zone, language = ctx.locale.zone, ctx.locale.language
+    """Return the first and last instant that a text denotes.
+
+    Raises:
+        AmbiguousDateError: The text has several meanings.
+        DateParseError: The text is not a date.
+    """
+    timezone, language = ctx.locale.zone, ctx.locale.language
     first, last = (
-        parse_datetime(typed, now=now, zone=zone, language=language, purpose=purpose).at
+        parse_datetime(typed, now=now, zone=timezone, language=language, purpose=purpose).at
         for purpose in (DayBoundary.FIRST_DAY, DayBoundary.END)
     )
     return min(first, last), max(first, last)
 
 
 def _stamp(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> str:
-    """A day without an hour is the whole day. Raises as `_span`."""
+    """Parse a text into a time slot. A date without a time is a whole day. Raises as `_parse_time_range`."""
     first, last = _span(ctx, typed, now)
     return stamp_of(to_local_date(last, ctx.locale.zone) if last - first > _MOST_OF_A_DAY else last)
 
 
 def _options_at(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> list[int]:
-    """The numbers of the options at this moment, or on this day. `monday` is the first one that the poll offers."""
+    """List the numbers of the options at a time or on a day. `monday` is the first Monday that the poll offers."""
     before = moment(options[0]) - timedelta(days=1)
     if is_day(options[0]):
         before = local_to_utc(before.replace(tzinfo=None), ctx.locale.zone)
@@ -208,16 +218,23 @@ def _options_at(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: 
         return []
     return [
         number
-        for number, stamp in enumerate(options, 1)
-        if (stamp == day if is_day(stamp) else since <= moment(stamp) <= until)
+        for number, slot in enumerate(options, 1)
+        if (slot == day if is_day(slot) else since <= moment(slot) <= until)
     ]
 
 
 def with_suggested_time(tx: UnitOfWork, poll: PollBase, rules: PollRules, result: PollResult) -> PollResult:
-    """The result of a search for a meeting time, with the suggested moment. Votes are not enough for that: it depends
-    on where people live."""
+    """Add the suggested time to the result of an availability poll. Other results are returned unchanged.
+
+    The suggestion depends on the voters' time zones as well as on their votes.
+    """
     if rules.method is not VotingMethod.AVAILABILITY:
         return result
-    zone = people.get_group(tx, poll.group_id).zone
-    answers = (Answer(region, own or zone, choice) for region, own, choice in ballots.regions(tx, poll.id))
-    return suggest(result, poll.options, answers, lambda at, zone: at.astimezone(ZoneInfo(zone)))
+    group_timezone = people.get_group(tx, poll.group_id).zone
+    responses = (
+        Answer(region, own_timezone or group_timezone, choice)
+        for region, own_timezone, choice in ballots.regions(tx, poll.id)
+    )
+    return suggest(
+        result, poll.options, responses, lambda instant, timezone: instant.astimezone(ZoneInfo(timezone))
+    )

@@ -1,4 +1,4 @@
-"""How many polls somebody can ask, so that nobody floods a group with questions."""
+"""Quotas that stop anyone from flooding a group with polls."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ OPEN = DailyQuota(
         n=n,
     ),
 )
-"""At the same time, planned ones too."""
+"""The polls that one person can have open or scheduled at once."""
 POSTED = DailyQuota(
     member=5,
     new=1,
@@ -36,12 +36,28 @@ POSTED = DailyQuota(
 
 
 def require_daily_quota(ctx: CommandContext[UnitOfWork]) -> None:
-    """Check the only quota that applies to a vote about an office: other polls must not be able to block one."""
+    """Check that the caller may post another poll today.
+
+    This is the only quota for a vote about an office, because other polls must not be able to block one.
+
+    Args:
+        ctx: The proposer's context, in the group.
+
+    Raises:
+        CommandError: The quota is used up.
+    """
     require_quota(ctx, POSTED, make_button(Text("Show polls"), "poll list", ctx.group.id))
 
 
 def must_have_poll_left(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError for somebody who has asked enough, and where the group has."""
+    """Check all quotas for a new poll.
+
+    Args:
+        ctx: The proposer's context, in the group.
+
+    Raises:
+        CommandError: The group or the caller has too many open polls, or the caller has posted too many today.
+    """
     tx, group_id = ctx.tx, ctx.group.id
     show = make_button(Text("Show polls"), "poll list", group_id)
     if len(list_open_polls(tx, group_id)) >= MOST_OPEN:

@@ -1,4 +1,4 @@
-"""A planned poll opens by a timer. If it comes again, the next one is planned then."""
+"""Cancelling scheduled polls that cannot open, or whose series nobody responds to."""
 
 from __future__ import annotations
 
@@ -26,30 +26,41 @@ UNANSWERED = 3
 
 
 def round_closed(ctx: CommandContext[UnitOfWork], poll: Poll, result: PollResult) -> None:
-    """A check-in stops after three rounds without an answer. Who asked reads that, and can start it again."""
+    """Refresh the next round's card, and stop the series after three rounds without a vote.
+
+    The proposer is then notified, and can restart it.
+    """
     tx = ctx.tx
-    if following := poll_series.successor(tx, poll.id):  # Its card says what came out last time.
-        outbox.refresh_cards(tx, CARD, following)
-    before = [
-        each for each in poll_series.earlier(tx, poll.id, UNANSWERED - 1) if each.state == PollStatus.CLOSED
+    if next_key := poll_series.successor(tx, poll.id):  # The next round's card shows this round's outcome.
+        outbox.refresh_cards(tx, CARD, next_key)
+    earlier_rounds = [
+        earlier
+        for earlier in poll_series.earlier(tx, poll.id, UNANSWERED - 1)
+        if earlier.state == PollStatus.CLOSED
     ]
-    results = [result, *(get_outcome(tx, each).result for each in before)]
-    if len(results) < UNANSWERED or any(each and each.overall.voted for each in results):
+    results = [result, *(get_outcome(tx, earlier).result for earlier in earlier_rounds)]
+    if len(results) < UNANSWERED or any(
+        round_result and round_result.overall.voted for round_result in results
+    ):
         return
-    if (planned := poll_series.next_planned(tx, poll.id)) is None:
+    if (scheduled := poll_series.next_planned(tx, poll.id)) is None:
         return
-    dropped = polls.find_by_key(tx, planned.group_id, planned.key)
+    dropped = polls.find_by_key(tx, scheduled.group_id, scheduled.key)
     assert dropped is not None, "a poll is never deleted"
     seq = _drop(ctx, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
-    there = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
-    asker = notifications.list_person_ids(tx, poll.group_id, [dropped.opener])
+    group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [dropped.opener])
     change_notices.add_change_notice(
-        there, seq, poll.question, asker, serialize_reply(Reply((ButtonRow((make_repeat_button(dropped),)),)))
+        group_ctx,
+        seq,
+        poll.question,
+        proposer_ids,
+        serialize_reply(Reply((ButtonRow((make_repeat_button(dropped),)),))),
     )
 
 
 def _drop(ctx: CommandContext[UnitOfWork], poll: Poll, entry: str, kind: ChangeKind) -> int:
-    """Cancels a planned poll. Returns the number of the entry that says so."""
+    """Cancel a scheduled poll, and return the sequence number of the audit entry."""
     row = polls.get_row(ctx.tx, poll.id)
     row.state, row.ended_at = PollStatus.WITHDRAWN, ctx.now
     parts.end(ctx.tx, poll.id, PollStatus.WITHDRAWN, ctx.now)
@@ -57,7 +68,7 @@ def _drop(ctx: CommandContext[UnitOfWork], poll: Poll, entry: str, kind: ChangeK
 
 
 def refuse_to_open(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind) -> None:
-    """Cancels a planned poll that cannot open. Its card says why."""
+    """Cancel a scheduled poll that cannot open, and post a card that says why."""
     _drop(ctx, poll, "poll.dropped", kind)
-    for home in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, CARD, poll.key, home, ctx.now)
+    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
+        outbox.enqueue_card(ctx.tx, CARD, poll.key, channel, ctx.now)

@@ -1,5 +1,7 @@
-"""`/poll translate`: one question in several languages. The first text counts. People translate, and no machine: a
-wrong word in a question is a wrong vote."""
+"""Translating a poll with `/poll translate`. The original text remains authoritative.
+
+Only people translate, because one wrong word in a question produces wrong votes.
+"""
 
 from __future__ import annotations
 
@@ -34,50 +36,50 @@ from storage.polls.states import ChangeKind, PollStatus, Visibility
 from storage.session import UnitOfWork
 
 MOST = 12
-"""Languages besides the first."""
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Shows the first text beside what is asked, and has only what the poll has."""
+    """Show the original texts in the form, and omit the fields that the poll does not use."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return form
-    has = {"options": bool(_answers(poll)), "text": bool(poll.text)}
+    has_field = {"options": bool(_answers(poll)), "text": bool(poll.text)}
     question = verbatim(str(poll.question))
     fields = tuple(
         replace(field, hint=question) if field.name == "question" else field
         for field in form.fields
-        if has.get(field.name, True)
+        if has_field.get(field.name, True)
     )
-    first = {"options": "\n".join(_answers(poll)), "text": str(poll.text)}
-    return replace(form, fields=fields).filled(first)
+    original = {"options": "\n".join(_answers(poll)), "text": str(poll.text)}
+    return replace(form, fields=fields).filled(original)
 
 
 def translate(ctx: CommandContext[UnitOfWork], command: Translate) -> Reply:
+    """Add, replace or remove the translation of a poll into one language."""
     poll, language = command.poll, command.language
     require_can_edit(ctx, poll)
-    if language == ctx.group.language:  # It takes the place of the question on the card.
+    if language == ctx.group.language:  # This translation replaces the question on the card.
         may_amend(ctx, poll)
-    # Names or wordings could change places, and names would stay in the record.
+    # A translation could swap candidates or amendments, and would leave names in the audit log.
     if poll.people or (poll.purpose and poll.options):
         may_amend(ctx, poll)
     before = poll.translated
-    others = {code: each for code, each in before.items() if code != language}
+    others = {code: other_translation for code, other_translation in before.items() if code != language}
     if command.question == NOTHING:
         if language not in before:
             raise CommandError(
                 Text("There is no translation into this language: {name}.", name=get_native_name(language))
             )
-        told = _save(ctx, poll, language, others, {})
-        return Reply((*views.taken_away(before[language], language), *told))
+        notices = _save(ctx, poll, language, others, {})
+        return Reply((*views.taken_away(before[language], language), *notices))
     if len(others) >= MOST:
         raise CommandError(Text("A question can have {most} translations at most.", most=MOST))
-    text = command.text if command.text != poll.text else ""  # The window shows the first one to translate.
-    said = stored.Said(question=command.question, options=_options(poll, others, command), text=text)
-    require_change(before.get(language), {**said, "options": [*said["options"]]})
-    facts = {name: value for name, value in said.items() if value}
-    told = _save(ctx, poll, language, {**others, language: said}, facts)
-    return Reply((*views.saved(poll, said, language, is_new=language not in before), *told))
+    text = command.text if command.text != poll.text else ""  # The form is prefilled with the original.
+    translation = stored.Said(question=command.question, options=_options(poll, others, command), text=text)
+    require_change(before.get(language), {**translation, "options": [*translation["options"]]})
+    facts = {name: value for name, value in translation.items() if value}
+    notices = _save(ctx, poll, language, {**others, language: translation}, facts)
+    return Reply((*views.saved(poll, translation, language, is_new=language not in before), *notices))
 
 
 def _save(
@@ -87,24 +89,27 @@ def _save(
     translations: stored.Translations,
     facts: Mapping[str, Any],
 ) -> tuple[Block, ...]:
-    """Who has read the translation that this replaces is asked again. Returns what the translator is told of that.
-    Raises CommandError."""
+    """Store the translations, ask the readers of a replaced one to vote again, and return notices about that.
+
+    Raises:
+        CommandError: The change would void votes that it must not, or the deadline is too close.
+    """
     edited = poll.model_copy(update={"translations": stored.write(translations)})
-    before, changed = poll.translated.get(language), None
+    before, changed_language = poll.translated.get(language), None
     if before != edited.translated.get(language):
-        if language == ctx.group.language:  # It stands on the card.
-            changed = text_versions.EVERYBODY
+        if language == ctx.group.language:  # The card shows this language to everyone.
+            changed_language = text_versions.EVERYBODY
         elif before is not None:
-            changed = language
-    effect = vote_invalidation.effect_of(ctx, edited, changed)
+            changed_language = language
+    effect = vote_invalidation.effect_of(ctx, edited, changed_language)
     if effect.asked_again:
-        # A new translation takes nobody's vote. Of secret votes nobody knows the language.
+        # A new translation must not void votes, and the language of a secret vote is unknown.
         if before is None or poll.visibility == Visibility.SECRET:
             edit = make_poll_button(poll, Text("Edit question"), "poll amend")
             text = Text("People have answered what they read. To change it, edit the question.")
             raise CommandError(text, buttons=(edit,))
         leave_time(ctx.tx, ctx.now, poll)
-    if changed == text_versions.EVERYBODY and poll.state == PollStatus.OPEN:
+    if changed_language == text_versions.EVERYBODY and poll.state == PollStatus.OPEN:
         # The question has changed for every voter.
         leave_time(ctx.tx, ctx.now, poll)
         rules = apply_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
@@ -113,37 +118,40 @@ def _save(
         if rules != get_rules(poll):
             facts = {**facts, "rules": rules.to_json()}
     polls.get_row(ctx.tx, poll.id).translations = edited.translations
-    kind, translated = ChangeKind.TRANSLATED, Edit(language=language, part=poll.part)
-    vote_invalidation.save(ctx, poll, effect, kind, translated, {"language": language, **facts})
+    kind, poll_edit = ChangeKind.TRANSLATED, Edit(language=language, part=poll.part)
+    vote_invalidation.save(ctx, poll, effect, kind, poll_edit, {"language": language, **facts})
     return confirmations.after_edit(poll, effect.asked_again, len(effect.affected) - effect.asked_again)
 
 
 def _answers(poll: Poll) -> tuple[str, ...]:
-    """Those that can be translated: dates follow the reader anyway, and a part has its title."""
+    """List the options that need translating. Dates are localised anyway, and an item's option is its title."""
     return () if poll.method == VotingMethod.AVAILABILITY or poll.part_of is not None else poll.options
 
 
 def _options(poll: Poll, others: stored.Translations, command: Translate) -> tuple[str, ...]:
-    """The answers in the order of the first ones. What somebody types in any language has to mean one of them only.
-    Raises CommandError."""
-    first, typed = _answers(poll), command.options
+    """Return the translated options, in the order of the originals.
+
+    Raises:
+        CommandError: Their number differs, or a label could mean another option in any language.
+    """
+    originals, translated = _answers(poll), command.options
     if poll.part_of is not None:
         return (command.question,) * len(poll.options)
-    if len(typed) != len(first):
+    if len(translated) != len(originals):
         text = Text("Leave the answers out. Everybody has them in their own language.")
-        if first:
-            names = views.listed(first)
+        if originals:
+            names = views.listed(originals)
             text = Text("Translate all answers, in the same order: {answers}.", answers=names)
         raise invalid_argument("options", text)
-    faults = [*wrong_options(VotingMethod(poll.method), typed)] if first else []
-    known = [
-        {*map(fold, (str(answer), *(each["options"][at] for each in others.values())))}
-        for at, answer in enumerate(first)
+    errors = [*wrong_options(VotingMethod(poll.method), translated)] if originals else []
+    labels = [
+        {*map(fold, (str(option), *(translation["options"][position] for translation in others.values())))}
+        for position, option in enumerate(originals)
     ]
-    for place, answer in enumerate(typed):
-        if fold(answer) in set[str]().union(*known[:place], *known[place + 1 :]):
-            text = Text("“{answer}” is the name of another answer, too. Keep their order.", answer=answer)
-            faults.append(FieldError("options", text))
-    if faults:
-        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
-    return typed
+    for index, option in enumerate(translated):
+        if fold(option) in set[str]().union(*labels[:index], *labels[index + 1 :]):
+            text = Text("“{answer}” is the name of another answer, too. Keep their order.", answer=option)
+            errors.append(FieldError("options", text))
+    if errors:
+        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
+    return translated

@@ -1,4 +1,4 @@
-"""The poll that somebody asks for: everything is checked before anything is written."""
+"""Validating a new poll completely before anything is written."""
 
 from __future__ import annotations
 
@@ -38,20 +38,21 @@ from storage.polls.text_versions import Asked
 from storage.session import UnitOfWork
 
 WEEK = timedelta(days=7)
-"""How long a poll is open unless somebody says otherwise, and one with a consequence at least."""
+"""The duration of a poll if neither the proposer nor the charter sets one."""
 SHORTEST = timedelta(minutes=1)
 LONGEST = timedelta(days=400)
 
 
 @frozen(kw_only=True)
 class Draft:
-    """A poll that could be opened: not stored yet, and without its number."""
+    """A validated poll that is not yet stored or numbered."""
 
     poll: Poll
     roll: tuple[RollSize, ...]
     bounds: Bounds
-    """The charter in force; its rules bind the poll where it `applies`."""
+    """The charter, whose rules bind the poll if `is_under_charter` is set."""
     applies: bool
+    """Whether the charter's rules govern the poll."""
     parts: tuple[PartText, ...] = ()
     office_roll: Roll | None = None
     """The voters, if it is a vote about an office."""
@@ -65,50 +66,61 @@ def draft(
     charter: StoredCharter | None = None,
     for_office: bool = False,
 ) -> Draft:
-    """Raises CommandError with everything that is wrong with what was asked.
+    """Validate a request for a poll against the charter and the current roll.
 
-    `decides`: it has a consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted.
-    `charter`: the rules, if not those in force. `for_office`: it has the roll of a vote about an office.
+    Args:
+        ctx: The proposer's context.
+        command: What was asked for.
+        has_purpose: Whether a feature carries out the result. The poll is then binding, votes alone decide
+            it, and the feature chooses the tally method.
+        charter: The charter to apply, or None for the one in force.
+        for_office: Whether to use the roll of a vote about an office.
+
+    Returns:
+        The draft. Nothing has been written.
+
+    Raises:
+        CommandError: The request is invalid. The error lists every invalid field.
     """
     if command.method is VotingMethod.NAMES and not decides:
-        elect = make_button(Text("New election"), "election open", ctx.group.id)
-        raise CommandError(Text("To ask who stands, begin an election."), buttons=(elect,))
-    faults: list[FieldError] = []
-    command = _simplified(ctx, command, faults)
-    bounds = charter_limits.bounds_of(ctx.tx, ctx.group.id, command.kind, faults, charter)
+        election_button = make_button(Text("New election"), "election open", ctx.group.id)
+        raise CommandError(Text("To ask who stands, begin an election."), buttons=(election_button,))
+    errors: list[FieldError] = []
+    command = _simplified(ctx, command, errors)
+    limits = charter_limits.bounds_of(ctx.tx, ctx.group.id, command.kind, errors, charter)
     if decides and command.rule:
-        bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
-    if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
-        bounds = replace(bounds, terms=PollPolicy())
-    method = command.method or _usual(bounds, command.options, decides=decides)
-    typed = _typed(method, command) | method_options.rules_of_method(bounds, method, command, faults)
-    base = bounds.rules(method)
-    binding = decides or charter_limits.binds(bounds, method, command, faults)
-    lasting = bounds.lasting(WEEK) if base or decides else WEEK
+        limits = replace(limits, terms=replace(limits.terms, counting="", ratio=""))
+    if is_check_in(command):  # A check-in decides nothing, so the rules for decisions do not apply.
+        limits = replace(limits, terms=PollPolicy())
+    method = command.method or _usual(limits, command.options, decides=decides)
+    requested = _typed(method, command) | method_options.rules_of_method(limits, method, command, errors)
+    charter_rules = limits.rules(method)
+    binding = decides or charter_limits.binds(limits, method, command, errors)
+    duration = limits.lasting(WEEK) if charter_rules or decides else WEEK
     opens_at = command.opens or ctx.now
-    closes_at = command.closes or opens_at + (max(lasting, WEEK) if decides else lasting)
-    options = stored_answers(ctx, method, command.options, opens_at, faults)
+    closes_at = command.closes or opens_at + (max(duration, WEEK) if decides else duration)
+    options = stored_answers(ctx, method, command.options, opens_at, errors)
     if method is VotingMethod.AVAILABILITY and options and not command.closes:
-        closes_at = min(closes_at, _before(moment(options[0]), opens_at, bounds.terms.minimum))
-    faults += _wrong_times(ctx.now, opens_at, closes_at)
+        closes_at = min(closes_at, _before(moment(options[0]), opens_at, limits.terms.minimum))
+    errors += _wrong_times(ctx.now, opens_at, closes_at)
     if not (command.parts and method is VotingMethod.SCORE):
-        faults += wrong_options(method, options)
+        errors += wrong_options(method, options)
     if command.link and not is_public_url(command.link):
-        faults.append(FieldError("link", invalid_url_text()))
-    parts = _parts(command, method, faults)
-    visibility = _visibility(method, bounds.terms.visibility if base else "", secret=command.secret)
+        errors.append(FieldError("link", invalid_url_text()))
+    items = _parts(command, method, errors)
+    visibility = _visibility(method, limits.terms.visibility if charter_rules else "", secret=command.secret)
     if visibility is Visibility.SECRET and method.traits.secrecy is Secrecy.NEVER:
         text = Text("This way of voting is by name. Leave out {secret}.", secret=Code("secret:yes"))
-        faults.append(FieldError("secret", text))
+        errors.append(FieldError("secret", text))
     rules: PollRules | None = None
-    if base is not None:
-        if not faults:
-            faults += charter_limits.too_short(bounds, ctx.now, opens_at, closes_at)
-        faults += charter_limits.wrong_visibility(bounds, visibility)
-        rules = charter_limits.tightened(bounds, base, typed, faults)
-    if faults:
-        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
-    rules = rules or PollRules(method, **typed)
+    if charter_rules is not None:
+        if not errors:
+            errors += charter_limits.too_short(limits, ctx.now, opens_at, closes_at)
+        errors += charter_limits.wrong_visibility(limits, visibility)
+        rules = charter_limits.tightened(limits, charter_rules, requested, errors)
+    if errors:
+        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
+    rules = rules or PollRules(method, **requested)
     if decides:
         rules = replace(rules, declared=False)
     if visibility is Visibility.SECRET:
@@ -121,7 +133,7 @@ def draft(
             if office_roll
             else roll_now(ctx.tx, ctx.group.id, opens_at, closes_at)
         )
-        _check_roll(rules, roll, bounds if base else None, binding=binding)
+        _check_roll(rules, roll, limits if charter_rules else None, binding=binding)
     poll = Poll(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
@@ -136,25 +148,30 @@ def draft(
         binding=binding,
         is_check_in=is_check_in(command),
         asked_in=str(ctx.request.channel) if ctx.request.channel.thread else "",
-        reasons=Reasons(bounds.terms.reasons or Reasons.OPTIONAL),
+        reasons=Reasons(limits.terms.reasons or Reasons.OPTIONAL),
         opener=ctx.membership.number,
         opens_at=opens_at,
         closes_at=closes_at,
-        parts=len(parts),
+        parts=len(items),
     )
     return Draft(
-        poll=poll, roll=roll, bounds=bounds, applies=base is not None, parts=parts, office_roll=office_roll
+        poll=poll,
+        roll=roll,
+        bounds=limits,
+        applies=charter_rules is not None,
+        parts=items,
+        office_roll=office_roll,
     )
 
 
 def is_check_in(command: Open) -> bool:
-    """What comes again proposes nothing, unless somebody says that it binds, or names its kind in the rules."""
+    """Return whether a new poll is a check-in: recurring, and not binding, of a charter's kind, or public."""
     is_proposal = command.binding or command.kind or to_everybody(command.method or "")
     return command.every is not None and not is_proposal
 
 
 def _parts(command: Open, method: VotingMethod, faults: list[FieldError]) -> tuple[PartText, ...]:
-    """Each is asked like the whole, so they have its answers."""
+    """Parse the items of a multipart poll. They all share their parent's choices."""
     if not command.parts.strip():
         return ()
     if (method.has_options and method is not VotingMethod.SCORE) or command.options:
@@ -164,8 +181,8 @@ def _parts(command: Open, method: VotingMethod, faults: list[FieldError]) -> tup
         faults.append(FieldError("secret", Text("Parts are voted on by name. Ask a secret question alone.")))
     try:
         return read_parts(command.parts)
-    except BadParts as bad:
-        faults.append(FieldError("parts", _bad_parts(bad)))
+    except BadParts as error:
+        faults.append(FieldError("parts", _bad_parts(error)))
         return ()
 
 
@@ -186,11 +203,12 @@ def _bad_parts(bad: BadParts) -> LazyText:
 
 
 def _simplified(ctx: CommandContext[UnitOfWork], command: Open, faults: list[FieldError]) -> Open:
-    """Without answers that are the usual ones anyway, and with a quorum that is a share."""
+    """Drop options that are only yes and no, settle whether the poll is advisory, and make the quorum a share."""
     if command.method is None and are_usual(command.options):
         command = replace(command, options=())
-    is_grading = command.parts and command.method is VotingMethod.SCORE  # Grades inform, and people decide.
-    if (command.advisory or is_grading) and command.binding is None:
+    # Scores inform a decision but do not make it.
+    is_scored = command.parts and command.method is VotingMethod.SCORE
+    if (command.advisory or is_scored) and command.binding is None:
         command = replace(command, binding=False)
     if command.quorum is None:
         return command
@@ -205,17 +223,16 @@ def stored_answers(
     opens_at: datetime,
     faults: list[FieldError],
 ) -> tuple[str, ...]:
-    """The answers as they are stored: moments, for a search for a meeting time."""
+    """Return the options in stored form: time slots for an availability poll, and yes and no for a plain hum."""
     if method is VotingMethod.AVAILABILITY:
         return method_options.moments(ctx, options, opens_at, faults)
-    if method is VotingMethod.HUM and not options:  # For it, and then against it.
-        return tuple(translate(answer, ctx.group.language) for answer in ("Yes", "No"))
+    if method is VotingMethod.HUM and not options:  # People hum for the proposal, and then against it.
+        return tuple(translate(label, ctx.group.language) for label in ("Yes", "No"))
     return options
 
 
 def _check_roll(rules: PollRules, roll: Sequence[RollSize], bounds: Bounds | None, *, binding: bool) -> None:
-    """Raises CommandError if these people cannot hold the poll: they are too few, or it could not stay secret. `bounds`: the
-    charter, if it binds the poll."""
+    """Check that the roll is large and varied enough for the poll. `limits` is None unless the charter applies."""
     if not roll_total(roll).seats:
         raise CommandError(Text("Nobody can vote here yet. Ask people to join: {join}.", join=Code("/join")))
     if bounds is not None:
@@ -226,17 +243,19 @@ def _check_roll(rules: PollRules, roll: Sequence[RollSize], bounds: Bounds | Non
 
 
 def _before(meeting: datetime, opens_at: datetime, minimum: timedelta | None) -> datetime:
-    """When a search for a meeting time closes: a day before the first one, or half way to it."""
-    ahead = meeting - opens_at
-    length = max(ahead - timedelta(days=1), ahead / 2, minimum or timedelta())
-    return (opens_at + length).replace(second=0, microsecond=0)
+    """Return the default deadline of an availability poll: a day before its first slot, or halfway to it."""
+    lead_time = meeting - opens_at
+    duration = max(lead_time - timedelta(days=1), lead_time / 2, minimum or timedelta())
+    return (opens_at + duration).replace(second=0, microsecond=0)
 
 
 def _check_secrecy(rules: PollRules, roll: Sequence[RollSize]) -> None:
-    """Raises CommandError if the result would have to say how a small stakeholder group voted. Counting it together with
-    others would be weaker than the rules."""
-    small = any(size.stakeholder and 0 < size.seats < FEW for size in roll)
-    if rules.secret and rules.group_threshold and small:
+    """Check that the result would not have to reveal how a small stakeholder group voted.
+
+    Merging that group with others would be weaker than the rules require.
+    """
+    has_small_group = any(size.stakeholder and 0 < size.seats < FEW for size in roll)
+    if rules.secret and rules.group_threshold and has_small_group:
         text = Text(
             "Each stakeholder group must agree, and small ones could not stay secret. A secret poll can only"
             " advise here."
@@ -245,7 +264,10 @@ def _check_secrecy(rules: PollRules, roll: Sequence[RollSize]) -> None:
 
 
 def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[FieldError]) -> Fraction | None:
-    """A number of people, or a threshold, as a share of those who can vote."""
+    """Convert a number of voters or a threshold to a share of the available voters.
+
+    Return None if nobody is available, or if it exceeds their number, which adds to `errors`.
+    """
     if isinstance(wanted, Fraction):
         return wanted
     needed = wanted if isinstance(wanted, int) else wanted.needed(available)
@@ -260,12 +282,15 @@ def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[Fi
 
 
 def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> VotingMethod:
-    """The method of a poll when nobody says which. A poll with a consequence is held by a method
-    that decides; where the charter has none, by consent, which asks for more than any of them."""
-    usual = bounds.method(options, decides=decides)
-    if decides and usual is None:
+    """Return the method for a poll that names none.
+
+    A poll with a purpose needs a method that decides. If the charter has none, consent is used, which is
+    the strictest.
+    """
+    method = bounds.method(options, decides=decides)
+    if decides and method is None:
         return VotingMethod.CONSENT
-    return usual or (VotingMethod.CHOICE if options else VotingMethod.VOTE)
+    return method or (VotingMethod.CHOICE if options else VotingMethod.VOTE)
 
 
 def _wrong_times(at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[FieldError]:
@@ -293,7 +318,10 @@ def _wrong_times(at: datetime, opens_at: datetime, closes_at: datetime) -> Itera
 
 
 def wrong_options(method: VotingMethod, options: tuple[str, ...]) -> Iterator[FieldError]:
-    """Options of gradients are other words for its steps, which keep their places and what they do."""
+    """Yield an error if the options do not suit the method.
+
+    For gradients of agreement, options only relabel the steps, which keep their order and effect.
+    """
     if not options and not method.has_options:
         return
     if method is VotingMethod.GRADIENTS and len(options) != len(STEPS):
@@ -315,8 +343,8 @@ def wrong_options(method: VotingMethod, options: tuple[str, ...]) -> Iterator[Fi
     else:
         try:
             check_options(options, method.traits.form)
-        except BadOptions as bad:
-            yield FieldError("options", _bad_options(bad))
+        except BadOptions as error:
+            yield FieldError("options", _bad_options(error))
 
 
 def _bad_options(bad: BadOptions) -> LazyText:
@@ -334,7 +362,7 @@ def _bad_options(bad: BadOptions) -> LazyText:
 
 
 def _visibility(method: VotingMethod, usual: str, *, secret: bool | None) -> Visibility:
-    """Who sees what. `usual`: what the rules of the group say. A hum is always secret, and who can come never is."""
+    """Return the visibility of votes. `default` comes from the charter, and a hum is always secret."""
     if secret or method.traits.secrecy is Secrecy.ALWAYS:
         return Visibility.SECRET
     if method is VotingMethod.AVAILABILITY:
@@ -343,13 +371,13 @@ def _visibility(method: VotingMethod, usual: str, *, secret: bool | None) -> Vis
 
 
 def _typed(method: VotingMethod, command: Open) -> dict[str, Any]:
-    """The rules that any method may take, as they were typed, by name."""
+    """Return the requested `PollRules` fields that are not specific to one method."""
     shares = {"quorum": command.quorum, "group_quorum": command.group_quorum}
     values: dict[str, Any] = {name: share for name, share in shares.items() if share is not None}
     if command.groups and method.traits.decides:
         values["groups"] = command.groups
     for name in ("threshold", "group_threshold"):
-        if (typed := getattr(command, name)) and method.takes_threshold:
-            with suppress(BadFraction):  # then that is among the faults
-                values[name] = Threshold.parse(typed, method.base)
+        if (raw := getattr(command, name)) and method.takes_threshold:
+            with suppress(BadFraction):  # `parse_method_rules` reports this error.
+                values[name] = Threshold.parse(raw, method.base)
     return values

@@ -1,5 +1,8 @@
-"""What becomes of votes and signatures when a text changes. Every such change passes here: an edit, a translation,
-and a part that is cancelled or comes back. `storage/polls/text_versions.py` explains the digests."""
+"""Deciding which votes and signatures still count when a poll's text changes.
+
+Every such change passes through here: an edit, a translation, and an item that is cancelled or reopened.
+`storage.polls.text_versions` explains the digests.
+"""
 
 from __future__ import annotations
 
@@ -22,83 +25,98 @@ from storage.polls.text_versions import Asked, Texts, digest_of
 from storage.session import UnitOfWork
 
 _UNREAD_FOR: Final = timedelta(minutes=10)
-"""Who asked can still mend a call so long after it was posted, and its card does not say so."""
+"""How long after posting a proposer can fix a call without its card saying so."""
 
 
 class _Digests(NamedTuple):
-    """The digests of what one poll says by itself."""
+    """The digests of one poll's or item's own texts."""
 
     first: str
     translations: Mapping[str, str]
 
 
 def _digests(poll: Texts) -> _Digests:
-    first = digest_of(poll.key, poll.question, poll.options, Asked.of(poll))
-    return _Digests(first, {language: digest_of(said) for language, said in poll.translated.items()})
+    original = digest_of(poll.key, poll.question, poll.options, Asked.of(poll))
+    return _Digests(
+        original, {language: digest_of(translation) for language, translation in poll.translated.items()}
+    )
 
 
 def _by_language(card: str, *read: _Digests) -> dict[str, str]:
-    """The digest of these texts for the readers of each language. `card`: the language of the group."""
-    common = digest_of([(each.first, each.translations.get(card)) for each in read])
-    languages = sorted({language for each in read for language in each.translations} - {card})
-    own = {
-        language: digest_of(common, language, [each.translations.get(language) for each in read])
+    """Combine the digests of several texts into one for the readers of each language."""
+    common = digest_of([(digest.first, digest.translations.get(card)) for digest in read])
+    languages = sorted({language for digest in read for language in digest.translations} - {card})
+    per_language = {
+        language: digest_of(common, language, [digest.translations.get(language) for digest in read])
         for language in languages
     }
-    return {text_versions.EVERYBODY: common, **own}
+    return {text_versions.EVERYBODY: common, **per_language}
 
 
 def readings_of(tx: UnitOfWork, poll: Poll, card: str, changed: str | None) -> dict[int, str]:
-    """What a poll lists with these texts, and so its parts, or its whole; by their ids. `card`: the language of the
-    group. `changed`: see `Readings.after`."""
-    whole = polls.get_parent_poll(tx, poll) if poll.part_of is not None else poll
-    every = (
-        [poll if part.id == poll.id else part for part in parts.texts(tx, whole.id)] if whole.parts else []
+    """Return the serialised text versions of a poll with new texts, and of its items or parent, by poll id.
+
+    Args:
+        tx: The unit of work.
+        poll: The poll or item, with its new texts.
+        card_language: The group's language, in which the card is shown.
+        changed_language: See `TextVersions.after_edit`.
+    """
+    parent = polls.get_parent_poll(tx, poll) if poll.part_of is not None else poll
+    items = (
+        [poll if item.id == poll.id else item for item in parts.texts(tx, parent.id)] if parent.parts else []
     )
-    heading, texts = _digests(whole), {part.id: _digests(part) for part in every}
-    shown = digest_of(heading, [texts[part.id] for part in every if part.state != PollStatus.WITHDRAWN])
-    listed = whole.digests.after(_by_language(card, heading), shown, changed)
-    if whole is not poll:  # Its buttons ask something else. Its heading does not.
-        listed = text_versions.Readings(whole.digests.current, whole.digests.older, listed.shown)
-    found = {whole.id: listed}
-    for part in every if whole is poll else (poll,):
-        own = texts[part.id]
-        found[part.id] = part.digests.after(
-            _by_language(card, heading, own), digest_of(heading, own), changed
+    heading, texts = _digests(parent), {item.id: _digests(item) for item in items}
+    shown = digest_of(heading, [texts[item.id] for item in items if item.state != PollStatus.WITHDRAWN])
+    versions = parent.digests.after(_by_language(card, heading), shown, changed)
+    if parent is not poll:  # The parent's buttons now ask something else, but its heading is unchanged.
+        versions = text_versions.Readings(parent.digests.current, parent.digests.older, versions.shown)
+    by_poll_id = {parent.id: versions}
+    for item in items if parent is poll else (poll,):
+        item_digests = texts[item.id]
+        by_poll_id[item.id] = item.digests.after(
+            _by_language(card, heading, item_digests), digest_of(heading, item_digests), changed
         )
-    return {poll_id: text_versions.write(each) for poll_id, each in found.items()}
+    return {poll_id: text_versions.write(poll_versions) for poll_id, poll_versions in by_poll_id.items()}
 
 
 @frozen
 class Effect:
-    """What an edit would do. Nothing is written yet."""
+    """The effect that an edit would have on votes. Nothing has been written yet."""
 
     readings: Mapping[int, str]
-    """By the id of each poll that it touches."""
+    """The new text versions, by the id of each affected poll or item."""
     affected: Mapping[int, bool]
-    """By person: whether their vote or signature counts afterwards."""
+    """Whether each affected person's vote or signature counts afterwards, by person id."""
 
     @property
     def asked_again(self) -> int:
-        """How many votes or signatures stop counting."""
+        """The number of votes or signatures that stop counting."""
         return len(self.affected) - sum(self.affected.values())
 
 
 def effect_of(
     ctx: CommandContext[UnitOfWork], edited: Poll, changed: str | None, *, tells_all: bool = False
 ) -> Effect:
-    """`edited`: the poll with its new texts. `changed`: the language whose readers are asked again, or EVERYBODY; None
-    for nobody. `tells_all`: those whose votes stay are affected, too."""
+    """Work out which votes or signatures an edit affects.
+
+    Args:
+        ctx: The editor's context.
+        edited: The poll with its new texts.
+        changed_language: The language whose readers must vote again, `ALL_LANGUAGES`, or None for nobody.
+        notifies_all: Whether people whose votes still count are affected too, and so are notified.
+    """
     if edited.state != PollStatus.OPEN:
         return Effect({}, {})
     tx = ctx.tx
-    listed = readings_of(tx, edited, ctx.group.language, changed)
+    versions = readings_of(tx, edited, ctx.group.language, changed)
     if edited.visibility == Visibility.SECRET:
         voters = ballots.persons_who_voted(tx, edited.id) if tells_all or changed is not None else ()
-        return Effect(listed, dict.fromkeys(voters, changed is None))
-    affected = signatures.affected if is_letter(edited.method) else ballots.affected
+        return Effect(versions, dict.fromkeys(voters, changed is None))
+    list_affected = signatures.affected if is_letter(edited.method) else ballots.affected
     return Effect(
-        listed, dict(affected(tx, edited.id, "" if tells_all else edited.readings, listed[edited.id]))
+        versions,
+        dict(list_affected(tx, edited.id, "" if tells_all else edited.readings, versions[edited.id])),
     )
 
 
@@ -111,17 +129,17 @@ def save(
     facts: Mapping[str, AuditValue],
     reason: str = "",
 ) -> None:
-    """Puts an edit on the record, counts votes for the new texts from now on, and tells whose vote it affects."""
-    tx, whole_id = ctx.tx, poll.part_of or poll.id
+    """Record an edit in the audit log, apply its effect on votes, and notify the affected voters."""
+    tx, parent_id = ctx.tx, poll.part_of or poll.id
     polls.list_readings(tx, effect.readings)
     after = effect.readings.get(poll.id, "")
     digest = {"digest": next(iter(text_versions.read(after).shown))} if after else {}
     seq = log_poll_event(ctx, poll, _ENTRIES[kind], ctx.membership.number, {**facts, **digest}, reason=reason)
-    # Where silence counts as agreement, people may have answered by saying nothing.
+    # Where silence is consent, people may have responded by saying nothing.
     had_silence = get_rules(poll).assents and ctx.now - poll.opens_at >= _UNREAD_FOR
     if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
         return
-    for poll_id in {poll.id, whole_id}:
+    for poll_id in {poll.id, parent_id}:
         polls.add_change(tx, poll_id, seq, kind, ctx.membership.number, edit.to_json())
     before = "" if kind is ChangeKind.CORRECTED else poll.readings
     if poll.visibility == Visibility.SECRET:
@@ -130,8 +148,8 @@ def save(
     elif is_letter(poll.method):
         signatures.note_edit(tx, poll.id, before, after, seq)
     else:
-        waits = poll.part_of is not None and effect.asked_again > 0
-        ballots.note_edit(tx, whole_id, poll.id, before, after, seq, waits)
+        needs_new_votes = poll.part_of is not None and effect.asked_again > 0
+        ballots.note_edit(tx, parent_id, poll.id, before, after, seq, needs_new_votes)
     if (poll.parts or poll.part_of) and kind is not ChangeKind.CORRECTED and any(effect.affected.values()):
         multipart.check_who_finished(ctx, polls.get_parent_poll(tx, poll))
     delivery_log.wake_all(tx, effect.affected, ctx.now)
@@ -145,7 +163,7 @@ _ENTRIES: Mapping[ChangeKind, str] = {
 
 
 def is_answered(tx: UnitOfWork, poll: Poll) -> bool:
-    """Whether somebody has voted or signed, also for an earlier text."""
+    """Return whether anyone has voted or signed, on the current text or an earlier one."""
     return (
         signatures.any_given(tx, poll.id) is not None
         if is_letter(poll.method)

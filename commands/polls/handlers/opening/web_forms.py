@@ -1,4 +1,4 @@
-"""The forms for a new question on the web. There is room for the background, and **New** has said what is asked."""
+"""Adapting the form for a new poll to the web, where there is room for the background."""
 
 from __future__ import annotations
 
@@ -20,11 +20,15 @@ _FOR_EVERYBODY: Final = {
     Asks.COMMENTS: (Text("Call for comments"), Text("Question"), Text("Ask everybody")),
     Asks.SIGNATURES: (Text("Open letter"), Text("Title"), Text("Publish letter")),
 }
-"""The title of the form, the label of its first field, and its button."""
+"""The form's title, the label of its first field, and the label of its submit button."""
 
 
 def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Raises CommandError where everybody is to be asked, and nobody outside can read the group."""
+    """Add the background field, and word the form for the type of call that was chosen in the "New" menu.
+
+    Raises:
+        CommandError: The call is to the public, but the group is not public.
+    """
     fields = {field.name: field for field in form.fields}
     hint = Text("What people should know first. Paste the text, or a link to it.")
     background = FormField("text", Text("Background"), FieldType.LONG, most=commands.TEXT)
@@ -38,16 +42,16 @@ def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Fo
     form = replace(
         form, title=Text("New question") if form.path == commands.Open.path else title, submit=submit
     )
-    if (asks := known.get("asks_")) is not None:
+    if (call_type := known.get("asks_")) is not None:
         fields.pop("asks", None)
-    if asks in _FOR_EVERYBODY:
+    if call_type in _FOR_EVERYBODY:
         permissions.must_reach_them(ctx)
-        title, label, button = _FOR_EVERYBODY[asks]
+        title, label, button = _FOR_EVERYBODY[call_type]
         form = replace(form, title=title, submit=button)
         if "question" in fields:
             fields["question"] = replace(fields["question"], label=label, hint=None)
-    if asks is Asks.SIGNATURES:
+    if call_type is Asks.SIGNATURES:
         fields["text"] = replace(fields["text"], label=Text("Text"), hint=None)
         fields.pop("parts", None)
-    first = [fields.pop(name) for name in _FIRST if name in fields]
-    return replace(form, fields=(*first, *fields.values()))
+    leading = [fields.pop(name) for name in _FIRST if name in fields]
+    return replace(form, fields=(*leading, *fields.values()))

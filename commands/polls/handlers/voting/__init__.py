@@ -1,1 +1,1 @@
-"""Who can vote, and how votes are given."""
+"""Voter eligibility, ballots and the casting of votes."""

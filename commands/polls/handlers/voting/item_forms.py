@@ -1,5 +1,8 @@
-"""The window in which somebody votes on some parts: a menu for each part, or in a chat the parts for each answer.
-Grades have a menu for each part in a chat, too, page by page."""
+"""The ballot form of a multipart poll.
+
+On the web it has a menu for each item, and in a chat a list of items for each choice. A scored poll has a
+menu for each item in a chat too, on several pages.
+"""
 
 from __future__ import annotations
 
@@ -27,43 +30,48 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 Answers = list[tuple[str, LazyText]]
-"""What can be said of a part, with its words."""
+"""The choices that an item offers, each with its label."""
 _LONGEST: Final = 500
-"""Characters in which somebody names parts."""
 _LABEL: Final = 38
-"""Characters of a title that Discord shows in a label, beside its number. A longer one stands below it."""
+"""The characters of a title that Discord shows beside an item's number. A longer title is repeated below."""
 
 
 def choosing(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form, first: int | None) -> Form:
-    """Filled in with their votes. `first`: the place of the first part on a page. None: the first without a grade."""
+    """Build the ballot for a multipart poll, prefilled with the caller's votes.
+
+    `first_position` is the position of the first item on a page of scores. None starts at the first item
+    without a score.
+    """
     assert whole.place is not None, "the caller's eligibility was checked"
-    every, rules = polls.list_items(ctx.tx, whole.id), load_rules(whole.rules)
+    items, rules = polls.list_items(ctx.tx, whole.id), load_rules(whole.rules)
     votes = parts.own_votes(ctx.tx, whole.id, whole.place.seat_id, whole.place.number)
     conflicted = must_be_free_to_grade(ctx.tx, whole, whole.place)
-    own = {each.part: each.choice or "" for each in votes if each.part not in conflicted}
-    answers = [
-        (answer, labels.format_button_label((), answer)) for answer in list_choices(rules) if answer != OBJECT
+    current = {vote.part: vote.choice or "" for vote in votes if vote.part not in conflicted}
+    choices = [
+        (choice, labels.format_button_label((), choice)) for choice in list_choices(rules) if choice != OBJECT
     ]
     if rules.method is VotingMethod.SCORE:
-        own = {
-            part: str(parse_scores(VotingMethod.SCORE, choice).get("#1", 0)) if choice else ""
-            for part, choice in own.items()
+        current = {
+            item: str(parse_scores(VotingMethod.SCORE, choice).get("#1", 0)) if choice else ""
+            for item, choice in current.items()
         }
         points = [(str(number), Plural("{n} point", "{n} points", n=number)) for number in range(5, -1, -1)]
-        answers = [*points, (INTEREST, Text("I have an interest in it"))]
-    open_parts = [part for part in every if part.part in own]
-    if not open_parts:
+        choices = [*points, (INTEREST, Text("I have an interest in it"))]
+    open_items = [item for item in items if item.part in current]
+    if not open_items:
         raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
     is_chat = not ctx.tx.capabilities.get(ctx.account).has_pages
-    if is_chat and whole.is_graded and len(open_parts) > MAX_FIELDS:
-        first = first or next((place for place, part in enumerate(open_parts, 1) if not own[part.part]), 1)
-        open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MAX_FIELDS]
+    if is_chat and whole.is_graded and len(open_items) > MAX_FIELDS:
+        first = first or next(
+            (position for position, item in enumerate(open_items, 1) if not current[item.part]), 1
+        )
+        open_items = open_items[min(first, len(open_items)) - 1 :][:MAX_FIELDS]
     if is_chat and not whole.is_graded:
-        fields = tuple(_by_answer(open_parts, own, answers))
+        fields = tuple(_by_answer(open_items, current, choices))
     else:
-        fields = tuple(_by_part(open_parts, own, answers, is_chat=is_chat))
-    fault = next((field.fault for field in form.fields if field.name == "choice"), None)
-    fields = (replace(fields[0], fault=fault), *fields[1:])
+        fields = tuple(_by_part(open_items, current, choices, is_chat=is_chat))
+    error = next((field.fault for field in form.fields if field.name == "choice"), None)
+    fields = (replace(fields[0], fault=error), *fields[1:])
     return replace(
         form,
         title=Text("Give points") if whole.is_graded else Text("Vote"),
@@ -76,23 +84,28 @@ def choosing(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form, first: in
 def _by_part(
     every: Iterable[Poll], own: dict[str, str], answers: Answers, *, is_chat: bool
 ) -> Iterable[FormField]:
-    for part in every:
-        offered = tuple(Suggestion(f"{part.part}={answer}", label) for answer, label in answers)
-        value = f"{part.part}={own[part.part]}" if own[part.part] else ""
-        hint = verbatim(part.question) if is_chat and len(part.question) > _LABEL else None
+    for item in every:
+        suggestions = tuple(Suggestion(f"{item.part}={choice}", label) for choice, label in answers)
+        value = f"{item.part}={own[item.part]}" if own[item.part] else ""
+        hint = verbatim(item.question) if is_chat and len(item.question) > _LABEL else None
         yield FormField(
-            f"choice {part.part}", part_label(part), FieldType.MENU, hint=hint, value=value, choices=offered
+            f"choice {item.part}",
+            part_label(item),
+            FieldType.MENU,
+            hint=hint,
+            value=value,
+            choices=suggestions,
         )
 
 
 def _by_answer(every: list[Poll], own: dict[str, str], answers: Answers) -> Iterable[FormField]:
-    numbers = [part.part for part in every]
-    for answer, label in answers[:MAX_FIELDS]:
-        chosen = [number for number in numbers if own[number] == answer]
-        name = f"choice {answer}="
+    numbers = [item.part for item in every]
+    for choice, label in answers[:MAX_FIELDS]:
+        chosen = [number for number in numbers if own[number] == choice]
+        name = f"choice {choice}="
         if len(every) < MOST_SUGGESTIONS:
-            offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
-            yield FormField(name, label, FieldType.SEVERAL, value=join_list(chosen), choices=offered)
+            suggestions = tuple(Suggestion(item.part, part_label(item)) for item in every)
+            yield FormField(name, label, FieldType.SEVERAL, value=join_list(chosen), choices=suggestions)
         else:
             hint = Text("Numbers of parts, such as 2, 5, 12 to 15.")
             value = ", ".join(write_numbers(chosen, numbers))

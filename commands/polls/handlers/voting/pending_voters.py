@@ -1,6 +1,6 @@
-"""Whose vote a poll still waits for. Closing, reminders and the inbox all ask here.
+"""The voters whose vote a poll is still waiting for. Closing, reminders and the inbox all use this module.
 
-It waits for nobody who is gone, or away until it closes. The quorum may count them all the same.
+A poll does not wait for anyone who has left or is away until it closes, although the quorum may still count them.
 """
 
 from __future__ import annotations
@@ -16,12 +16,12 @@ from storage.session import UnitOfWork
 
 
 def persons(tx: UnitOfWork, poll: Poll, at: datetime) -> list[int]:
-    """Those whom we know."""
+    """List the ids of the known people whose vote is still awaited."""
     return participation.awaited(tx, poll.id, at, poll.closes_at)
 
 
 def count(tx: UnitOfWork, poll: Poll, at: datetime) -> int:
-    """With those who have a role, and have not pressed anything yet."""
+    """Count the awaited votes, including those reserved for role holders who have not used the bot yet."""
     return (
         participation.how_many_awaited(tx, poll.id, at, poll.closes_at)
         + ReservedVotes.parse(poll.marks).awaited
@@ -29,19 +29,26 @@ def count(tx: UnitOfWork, poll: Poll, at: datetime) -> int:
 
 
 def is_complete(tx: UnitOfWork, poll: Poll, at: datetime) -> bool:
-    """Whether the count is 0. In a large group this is faster."""
+    """Return whether no vote is awaited. In a large group this is faster than counting."""
     if poll.marks and ReservedVotes.parse(poll.marks).awaited:
         return False
     return participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
 
 
 def tell_asker_when_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """The person who asked can then close the poll. We look once for all changes that are stored together."""
+    """Notify the proposer if everyone has voted, so that they can close the poll.
+
+    The check runs once, at the end of the transaction.
+    """
     tx = ctx.tx
 
-    def look() -> None:
-        now = polls.find_by_key(tx, poll.group_id, poll.key) if poll.marks else poll
-        if now and is_complete(tx, now, ctx.now) and (asker := polls.opener_id(tx, poll)) is not None:
-            delivery_log.wake(tx, asker, ctx.now)
+    def check() -> None:
+        current = polls.find_by_key(tx, poll.group_id, poll.key) if poll.marks else poll
+        if (
+            current
+            and is_complete(tx, current, ctx.now)
+            and (proposer := polls.opener_id(tx, poll)) is not None
+        ):
+            delivery_log.wake(tx, proposer, ctx.now)
 
-    tx.at_end((tell_asker_when_complete, poll.id), look)
+    tx.at_end((tell_asker_when_complete, poll.id), check)

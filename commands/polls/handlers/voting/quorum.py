@@ -1,4 +1,4 @@
-"""How many must vote for a decision: fixed when a poll opens, and fewer once it gets more time."""
+"""The number of votes that a decision needs. It is fixed when a poll opens, and may fall if it is extended."""
 
 from __future__ import annotations
 
@@ -28,20 +28,28 @@ def apply_quorum(
     asked_at: datetime | None = None,
     office_roll: Roll | None = None,
 ) -> PollRules:
-    """The rules of a poll with the number of votes that decides it, for the group as it is now. `asked_at`: when its
-    question was changed last, if it was. A vote about an office gets its number once, from its `office_roll`."""
-    rules, turnout = load_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
-    if turnout is None or not poll.binding or (poll.people and office_roll is None):
+    """Return a poll's rules with the number of votes that a decision needs in the group as it is now.
+
+    Args:
+        tx: The unit of work.
+        poll: The poll.
+        opens_at: When it opens.
+        closes_at: When it closes.
+        edited_at: When its question last changed, or None if it has not.
+        office_roll: The voters of a vote about an office, whose quorum is set only once, from this roll.
+    """
+    rules, quorum_rule = load_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
+    if quorum_rule is None or not poll.binding or (poll.people and office_roll is None):
         return rules
     if office_roll:
-        number = needed(
-            turnout, _count_office_voters(tx, poll.group_id, office_roll, closes_at), rules.method
+        quorum = needed(
+            quorum_rule, _count_office_voters(tx, poll.group_id, office_roll, closes_at), rules.method
         )
     else:
-        number = needed_in(tx, poll.group_id, turnout, rules.method, opens_at, closes_at)
-    later = number.later if number.later < number.at_once else 0
+        quorum = needed_in(tx, poll.group_id, quorum_rule, rules.method, opens_at, closes_at)
+    reduced = quorum.later if quorum.later < quorum.at_once else 0
     return with_time(
-        tx, poll, replace(rules, turnout=number.at_once, few=later), asked_at or opens_at, closes_at
+        tx, poll, replace(rules, turnout=quorum.at_once, few=reduced), asked_at or opens_at, closes_at
     )
 
 
@@ -60,8 +68,21 @@ def _count_office_voters(tx: UnitOfWork, group_id: int, roll: Roll, closes_at: d
 def needed_in(
     tx: UnitOfWork, group_id: int, turnout: QuorumRule, method: str, opens_at: datetime, closes_at: datetime
 ) -> Needed:
-    """How many would have to vote in such a poll of the group. Who was invited and has not come can vote, so they
-    count."""
+    """Compute how many votes a decision would need in a group's poll.
+
+    Invited people who have not yet responded can vote, so they are counted.
+
+    Args:
+        tx: The unit of work.
+        group_id: The group.
+        quorum_rule: The charter's rule for the minimum turnout.
+        method: The value of a `VotingMethod`.
+        opens_at: When the poll would open, timezone-aware.
+        closes_at: When the poll would close, timezone-aware.
+
+    Returns:
+        The normal number, and the reduced one for a poll that is open long enough.
+    """
     voters = voter_rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_MEMBER_PERIOD)
     return needed(
         turnout, voters + role_mappings.count_unseen_voters(tx, group_id).total(), VotingMethod(method)
@@ -69,27 +90,27 @@ def needed_in(
 
 
 def asked_at(poll: PollBase) -> datetime:
-    """Since when people can answer the question as it is now."""
+    """Return since when a poll's current question has been open to votes."""
     return max(poll.opens_at, poll.edited_at or poll.opens_at)
 
 
 def with_time(
     tx: UnitOfWork, poll: PollBase, rules: PollRules, asked_at: datetime, closes_at: datetime
 ) -> PollRules:
-    """The rules of a poll that closes then: with enough time, few votes decide."""
+    """Return the rules with the reduced quorum if the question is open long enough, and otherwise unchanged."""
     if rules.few and closes_at >= enough_from(tx, poll, asked_at):
         return replace(rules, turnout=rules.few, few=0)
     return rules
 
 
 def enough_from(tx: UnitOfWork, poll: PollBase, asked_at: datetime) -> datetime:
-    """When a poll has to close at the earliest so that few votes decide it."""
-    after = (terms_of(tx, poll).turnout or HALF).after or timedelta(0)
-    return after_workdays(asked_at, after, people.get_group(tx, poll.group_id).zone)
+    """Return the earliest deadline with which the reduced quorum applies."""
+    working_time = (terms_of(tx, poll).turnout or HALF).after or timedelta(0)
+    return after_workdays(asked_at, working_time, people.get_group(tx, poll.group_id).zone)
 
 
 def apart(tx: UnitOfWork, poll: PollBase, raised: PollObjections) -> Apart:
-    """The votes that do not help to reach that number."""
-    found = participation.apart(tx, poll, poll.opens_at - NEW_MEMBER_PERIOD, objections=bool(raised.holders))
-    others = sum(each.number for each in found if not each.is_asker)
-    return Apart(others, any(each.is_asker for each in found))
+    """Count the votes that the decision quorum treats separately: those of new members and of the proposer."""
+    rows = participation.apart(tx, poll, poll.opens_at - NEW_MEMBER_PERIOD, objections=bool(raised.holders))
+    others = sum(row.number for row in rows if not row.is_asker)
+    return Apart(others, any(row.is_asker for row in rows))

@@ -1,4 +1,4 @@
-"""`/poll recuse`: somebody who can vote steps aside, until the close and for good."""
+"""Recusing oneself from a poll with `/poll recuse`."""
 
 from __future__ import annotations
 
@@ -26,8 +26,11 @@ from storage.session import UnitOfWork
 
 
 def recuse(ctx: CommandContext[UnitOfWork], command: Recuse) -> Reply:
-    """The person leaves roll, quorum and threshold, and the vote is void. A substitute who was named before the poll
-    opened takes the place. It cannot be undone: who comes back would know more than the others."""
+    """Remove the caller from a poll's roll, quorum and threshold, and void their vote.
+
+    An alternate who was named before the poll opened takes over. A recusal cannot be undone, because a
+    returning voter would know more than the others.
+    """
     poll, tx = command.poll, ctx.tx
     if poll.state == PollStatus.SCHEDULED:
         declare = make_poll_button(poll, Text("Declare interest"), "member declare")
@@ -37,51 +40,51 @@ def recuse(ctx: CommandContext[UnitOfWork], command: Recuse) -> Reply:
     require_open(poll, ctx.now)
     require_can_change_vote(ctx, poll)
     if poll.place is None and not alternates.has_substitute(tx, poll, ctx.person.id):
-        aside = alternates.non_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
-        if aside is not None and aside.off == OffReason.RECUSED:
+        non_voter = alternates.non_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
+        if non_voter is not None and non_voter.off == OffReason.RECUSED:
             raise CommandError(STEPPED_ASIDE)
         declare = make_poll_button(poll, Text("Declare interest"), "member declare")
         raise permission_denied(Text("You have no vote in this poll, so you cannot give it up."), declare)
-    if not command.sure:  # There is one window for an interest in a poll.
-        given = {
+    if not command.sure:  # Recusal shares its form with declaring an interest.
+        form_values = {
             "text": command.reason,
             "poll": poll.key if uses_keys(ctx.request) else poll.short,
             "recuse": "yes",
         }
-        raise FormRequired("member declare", given)
+        raise FormRequired("member declare", form_values)
     if poll.place is None:
         poll = return_own_place(ctx, poll)
-    place = poll.place
-    if place is None:
+    voter = poll.place
+    if voter is None:
         raise CommandError(STEPPED_ASIDE)
-    stand_in = alternates.for_seat(tx, poll, place.seat_id, ctx.now) if poll.part_of is None else None
-    before = voter_rolls.of_seat(tx, poll.id, place.seat_id)
-    assert before is not None, "the voter is on the roll"
-    change = with_substitute if stand_in else without_member
-    roll = change(get_roll(poll), before.stakeholder, available=before.available)
-    for part in polls.list_items(tx, poll.id, ctx.person.id):
-        if part.place is not None and part.place.choice == OBJECT:
-            remove_vote(ctx, part, part.place, "ballot.voided")
-            report_objection(ctx, part, part.place, "", "")
-    remove_vote(ctx, poll, place, "ballot.voided")
-    size = next(each for each in roll if each.stakeholder == before.stakeholder)
-    now: dict[str, AuditValue] = {
+    alternate = alternates.for_seat(tx, poll, voter.seat_id, ctx.now) if poll.part_of is None else None
+    roll_entry = voter_rolls.of_seat(tx, poll.id, voter.seat_id)
+    assert roll_entry is not None, "the voter is on the roll"
+    update_roll = with_substitute if alternate else without_member
+    roll = update_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
+    for item in polls.list_items(tx, poll.id, ctx.person.id):
+        if item.place is not None and item.place.choice == OBJECT:
+            remove_vote(ctx, item, item.place, "ballot.voided")
+            report_objection(ctx, item, item.place, "", "")
+    remove_vote(ctx, poll, voter, "ballot.voided")
+    size = next(roll_size for roll_size in roll if roll_size.stakeholder == roll_entry.stakeholder)
+    roll_facts: dict[str, AuditValue] = {
         "stakeholder": size.stakeholder,
         "seats": size.seats,
         "available": size.available,
     }
-    facts: dict[str, AuditValue] = {"participant": place.number, "roll": now}
-    if stand_in is not None:
-        facts["alternate"] = stand_in.number
-    seq = log_poll_event(ctx, poll, "poll.recused", place.number, facts, reason=command.reason)
+    facts: dict[str, AuditValue] = {"participant": voter.number, "roll": roll_facts}
+    if alternate is not None:
+        facts["alternate"] = alternate.number
+    seq = log_poll_event(ctx, poll, "poll.recused", voter.number, facts, reason=command.reason)
     if poll.part_of is None:
-        alternates.take_off(tx, poll.id, place.seat_id, OffReason.RECUSED, seq)
+        alternates.take_off(tx, poll.id, voter.seat_id, OffReason.RECUSED, seq)
     else:
-        parts.step_aside(tx, poll.id, poll.part_of, place.seat_id, seq)
-        item_votes.after_vote_on_part(ctx, poll, place)
+        parts.step_aside(tx, poll.id, poll.part_of, voter.seat_id, seq)
+        item_votes.after_vote_on_part(ctx, poll, voter)
     polls.get_row(tx, poll.id).roll = roll_as_json(roll)
-    objection = report_objection(ctx, poll, place, "", "")
-    if stand_in is not None:
-        alternates.add_substitute(tx, poll.id, stand_in)
-        delivery_log.wake(tx, stand_in.person_id, ctx.now)
-    return Reply(conflicts.recused(objection=objection, alternate=stand_in.name if stand_in else ""))
+    objection = report_objection(ctx, poll, voter, "", "")
+    if alternate is not None:
+        alternates.add_substitute(tx, poll.id, alternate)
+        delivery_log.wake(tx, alternate.person_id, ctx.now)
+    return Reply(conflicts.recused(objection=objection, alternate=alternate.name if alternate else ""))

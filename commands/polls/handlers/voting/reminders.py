@@ -1,4 +1,4 @@
-"""Reminders to vote are private. The channel is reminded when somebody presses **Remind voters**."""
+"""Reminding a channel of a poll on request, and reporting on the automatic, private reminders."""
 
 from __future__ import annotations
 
@@ -26,42 +26,51 @@ from storage.session import UnitOfWork
 
 
 def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
-    """Posts the reminder now, in the place of an earlier one. It names nobody. Only people without a chat, who
-    see no channel, are told in private."""
+    """Post a reminder that names nobody, replacing any earlier one.
+
+    Only pending voters without a chat account, who see no channel, are reminded privately.
+    """
     poll, tx = command.poll, ctx.tx
     may_nudge(ctx, poll)
     polls.get_row(tx, poll.id).reminded_at = ctx.now
-    homes = groups.list_channel_addresses(tx, poll.group_id)
-    for home in homes:
-        outbox.repost_card(tx, REMINDER, poll.key, home, ctx.now)
+    channels = groups.list_channel_addresses(tx, poll.group_id)
+    for channel in channels:
+        outbox.repost_card(tx, REMINDER, poll.key, channel, ctx.now)
     by_email = set(people.by_mail(tx, poll.group_id)).intersection(pending_voters.persons(tx, poll, ctx.now))
     delivery_log.wake_all(tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key)
     log_poll_event(ctx, poll, "poll.nudged", ctx.membership.number)
-    told: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if homes else []
+    lines: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if channels else []
     if len(by_email) > delivery_log.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
-        told.append(Text("People without a chat are reminded in their next e-mail."))
-        return Reply(tuple(map(Paragraph, told)))
-    boxes = [box for each in by_email if (box := notifications.find_settings(tx, each))]
-    if (reached := sum(box.takes(ctx.now) for box in boxes)) or not homes:
-        told.append(
+        lines.append(Text("People without a chat are reminded in their next e-mail."))
+        return Reply(tuple(map(Paragraph, lines)))
+    all_settings = [
+        settings for person_id in by_email if (settings := notifications.find_settings(tx, person_id))
+    ]
+    if (reached := sum(settings.takes(ctx.now) for settings in all_settings)) or not channels:
+        lines.append(
             Plural(
                 "{n} person is reminded in their next e-mail.",
                 "{n} people are reminded in their next e-mail.",
                 n=reached,
             )
         )
-    if not homes and any(box.account is None for box in boxes):
-        told.append(
+    if not channels and any(settings.account is None for settings in all_settings):
+        lines.append(
             Text("People who have not answered their invitation get one reminder, a day before the end.")
         )
     # These are only counted, because their names would tell who has not voted.
-    if unreached := sum(box.account is not None and not box.takes(ctx.now) for box in boxes):
-        told.append(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=unreached))
-    return Reply(tuple(map(Paragraph, told)))
+    if unreached := sum(
+        settings.account is not None and not settings.takes(ctx.now) for settings in all_settings
+    ):
+        lines.append(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=unreached))
+    return Reply(tuple(map(Paragraph, lines)))
 
 
 def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
-    """Show a coordinator what became of a poll's reminders. It names nobody, as that would tell who has not voted."""
+    """Render, for coordinators only, what became of a poll's private reminders.
+
+    It names nobody, because that would reveal who has not voted.
+    """
     if not ctx.is_coordinator:
         return ()
     counts = Counter[str]()
@@ -72,12 +81,12 @@ def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, .
             counts[Reason.OUTAGE] += count
         else:
             counts[Reason.AWAY if reason is Reason.AWAY else DeliveryState.FAILED] += count
-    parts = (
+    phrases = (
         Plural("{n} reminded", "{n} reminded", n=counts[DeliveryState.SENT]),
         Plural("{n} queued", "{n} queued", n=counts[DeliveryState.QUEUED]),
         Plural("{n} away", "{n} away", n=counts[Reason.AWAY]),
         Plural("{n} cannot be reached", "{n} cannot be reached", n=counts[DeliveryState.FAILED]),
         Plural("{n} missed in an outage", "{n} missed in an outage", n=counts[Reason.OUTAGE]),
     )
-    shown = [part for part in parts if part.n]
+    shown = [phrase for phrase in phrases if phrase.n]
     return (Footnote(Text("Private reminders: {counts}.", counts=join_and(*shown))),) if shown else ()

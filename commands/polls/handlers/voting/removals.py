@@ -1,5 +1,4 @@
-"""What becomes of polls when a coordinator removes people. A vote that was given counts, unless they never belonged
-here."""
+"""The effect on polls when a coordinator removes members. Their votes count unless they never belonged."""
 
 from __future__ import annotations
 
@@ -24,14 +23,15 @@ from storage.polls.states import ChangeKind
 from storage.session import UnitOfWork
 
 _TOLD = 5
-"""Closed polls that a coordinator is told of."""
+"""The number of closed polls that are reported to the coordinator."""
 
 
 def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+    """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it."""
     if event.cancels:
         for participant in event.participants:
             for poll in polls.not_over(ctx.tx, ctx.group.id, participant):
-                # A poll with a consequence goes on.
+                # A poll with a purpose continues.
                 if not poll.purpose:
                     cancel(ctx, poll, ChangeKind.WITHDRAWN)
     if event.never:
@@ -41,40 +41,47 @@ def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> N
 
 
 def _take_out(ctx: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
-    """Their votes and places leave the poll. A secret vote is deleted unread, and the record does not say whether there
-    was one. The others get time to look at it again."""
-    tx, roll, gone = ctx.tx, get_roll(poll), list[AuditValue]()
-    away = {each.substitute_id: each for each in alternates.replaced_members(tx, ctx.group.id, ctx.now)}
+    """Remove participants and their votes from a poll, and give the other voters time to reconsider.
+
+    A secret vote is deleted unread, and the audit log does not say whether there was one.
+    """
+    tx, roll, removed = ctx.tx, get_roll(poll), list[AuditValue]()
+    replaced = {
+        member.substitute_id: member for member in alternates.replaced_members(tx, ctx.group.id, ctx.now)
+    }
     for participant in participants:
-        place = polls.find_voter(tx, poll.id, participant)
-        before = voter_rolls.by_number(tx, poll.id, participant)
-        if place is None or before is None:
+        voter = polls.find_voter(tx, poll.id, participant)
+        roll_entry = voter_rolls.by_number(tx, poll.id, participant)
+        if voter is None or roll_entry is None:
             continue
-        remove_vote(ctx, poll, place, "ballot.voided")
-        voter_rolls.remove(tx, poll.id, place.seat_id)
-        parts.remove_seat(tx, poll.id, place.seat_id)
-        if place.stands_for and place.seat_id in away:  # The member for whom they voted can vote again.
-            alternates.put_back(tx, poll.id, away[place.seat_id].seat_id)
+        remove_vote(ctx, poll, voter, "ballot.voided")
+        voter_rolls.remove(tx, poll.id, voter.seat_id)
+        parts.remove_seat(tx, poll.id, voter.seat_id)
+        if voter.stands_for and voter.seat_id in replaced:  # The member for whom they voted can vote again.
+            alternates.put_back(tx, poll.id, replaced[voter.seat_id].seat_id)
         else:
-            roll = without_member(roll, before.stakeholder, available=before.available)
-        gone.append(participant)
-    if not gone:
+            roll = without_member(roll, roll_entry.stakeholder, available=roll_entry.available)
+        removed.append(participant)
+    if not removed:
         return
     polls.get_row(tx, poll.id).roll = roll_as_json(roll)
     until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
     facts = stay_open(ctx, poll, until) if until > poll.closes_at else {}
-    log_poll_event(ctx, poll, "poll.recounted", ctx.membership.number, {"participants": gone, **facts})
+    log_poll_event(ctx, poll, "poll.recounted", ctx.membership.number, {"participants": removed, **facts})
 
 
 def closed_with_their_votes(ctx: CommandContext[UnitOfWork], participants: tuple[int, ...]) -> RelatedDetails:
-    """For the coordinator who removed people that never belonged here: what passed with their votes stays so."""
-    found = {
+    """Render the latest polls that passed with votes of the removed participants.
+
+    Those outcomes stand, so the coordinator is offered to ask each question again.
+    """
+    polls_by_id = {
         poll.id: poll
         for participant in participants
         for poll in polls.closed_with_vote_of(ctx.tx, ctx.group.id, participant, _TOLD)
     }
     blocks: list[Block] = []
-    for poll in sorted(found.values(), key=lambda poll: -poll.number)[:_TOLD]:
+    for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_TOLD]:
         outcome = get_outcome(ctx.tx, poll)
         if outcome.adopted:
             text = Text("{poll} closed with these votes: {outcome}", poll=poll.short, outcome=outcome.full)

@@ -1,4 +1,4 @@
-"""Where votes were lost, everybody votes again: what is left of the old ones never decides."""
+"""Restarting the vote after ballots were lost, so that the remaining ballots never decide a poll."""
 
 from __future__ import annotations
 
@@ -16,16 +16,20 @@ from storage.polls.states import ChangeKind, Visibility
 from storage.session import UnitOfWork
 
 TIME_TO_VOTE = timedelta(days=3)
-"""How long a poll is open from then on, at least."""
+"""The minimum time that a poll stays open after a restart."""
 
 
 def restored(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
-    """Also a poll that was to close meanwhile: its result is lost, too."""
+    """Restart every open poll after the database was restored from a backup.
+
+    That includes polls whose deadline has since passed, because their results were lost too.
+    """
     for poll in list_open_polls(ctx.tx, ctx.group.id):
         renew(ctx, poll)
 
 
 def renew(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Delete a poll's ballots, extend it if necessary, and ask its voters to vote again."""
     tx = ctx.tx
     voters = ballots.persons_who_voted(tx, poll.id)
     until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_TO_VOTE)

@@ -1,7 +1,7 @@
-"""How many people can vote by a role, where the platform counts them and nobody has a list.
+"""Reserved votes for role holders whom the platform can count but not list.
 
-When a poll opens it keeps places for those who have not pressed anything yet. Each first press takes one. When none is
-left, all who had the role are on the roll.
+When a poll opens, it reserves a vote for each holder who has not used the bot yet. Each one's first
+interaction takes one. When none is left, everyone who had the role is on the roll.
 """
 
 from __future__ import annotations
@@ -29,73 +29,81 @@ from storage.polls import polls, representation, voter_rolls
 from storage.session import UnitOfWork
 
 RECOUNTED: Final = timedelta(minutes=10)
-"""A count that comes later than this after the opening could include people who took the role for this poll."""
+"""A count that arrives later than this after the opening could include people who took the role for the poll."""
 
 
 def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[RollSize, ...]:
-    """The roll with so many more who can vote for each stakeholder group."""
+    """Return the roll with the given number of available voters added to each stakeholder group."""
     missing = (RollSize(name, 0, 0) for name in unmet if all(size.stakeholder != name for size in roll))
     return tuple(
-        replace(size, seats=size.seats + more, available=size.available + more)
-        if (more := unmet.get(size.stakeholder, 0))
+        replace(size, seats=size.seats + extra, available=size.available + extra)
+        if (extra := unmet.get(size.stakeholder, 0))
         else size
         for size in (*roll, *missing)
     )
 
 
 def roles_counted(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
-    """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only say for
-    how many nobody waits. The quorum stays."""
+    """Update the open polls with a new count of role holders.
+
+    A poll opens with the latest count, and the count that was requested at its opening corrects it. Later
+    counts only change how many votes are awaited, and leave the quorum as it is.
+    """
     tx = ctx.tx
-    running = list_open_polls(tx, ctx.group.id)
-    unmet = role_mappings.count_unseen_voters(tx, ctx.group.id) if running else Counter[str]()
-    for poll in running:
-        places = ReservedVotes.parse(poll.marks)
-        kept = places.free
-        if not poll.people and kept != unmet and max(event.last_at, ctx.now - RECOUNTED) < poll.opens_at:
-            more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
+    open_polls = list_open_polls(tx, ctx.group.id)
+    unseen = role_mappings.count_unseen_voters(tx, ctx.group.id) if open_polls else Counter[str]()
+    for poll in open_polls:
+        reserved = ReservedVotes.parse(poll.marks)
+        free = reserved.free
+        if not poll.people and free != unseen and max(event.last_at, ctx.now - RECOUNTED) < poll.opens_at:
+            difference = {
+                stakeholder: unseen[stakeholder] - free[stakeholder] for stakeholder in free | unseen
+            }
             row = polls.get_row(tx, poll.id)
-            row.roll = roll_as_json(with_unmet(get_roll(poll), more))
-            row.marks = str(ReservedVotes(unmet))
+            row.roll = roll_as_json(with_unmet(get_roll(poll), difference))
+            row.marks = str(ReservedVotes(unseen))
             rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
             row.rules = json.dumps(rules)
             log_poll_event(ctx, poll, "poll.admitted", None, {"participants": [], "rules": rules})
-        elif kept - unmet != places.lapsed:
-            polls.get_row(tx, poll.id).marks = str(ReservedVotes(kept, kept - unmet))
+        elif free - unseen != reserved.lapsed:
+            polls.get_row(tx, poll.id).marks = str(ReservedVotes(free, free - unseen))
             pending_voters.tell_asker_when_complete(ctx, poll)
 
 
 def stakeholder_chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
-    """What they voted counts for the other stakeholder group now. If they were counted in both, they take the place
-    that was kept for them there. Returns in which polls nothing changes, because they took the role later."""
+    """Count a member's votes in open polls for the stakeholder group that they have chosen.
+
+    If they were counted in both groups, they use the vote reserved for them in the new one. Return a notice
+    about the polls that are unchanged because they opened before the member had the role.
+    """
     tx, stakeholder, unchanged = ctx.tx, event.stakeholder, []
     for poll in list_open_polls(tx, ctx.group.id):
-        place = voter_rolls.by_number(tx, poll.id, event.participant)
-        if place is None or voter_rolls.seat_on_roll(tx, poll.id, event.participant) is None:
+        roll_entry = voter_rolls.by_number(tx, poll.id, event.participant)
+        if roll_entry is None or voter_rolls.seat_on_roll(tx, poll.id, event.participant) is None:
             continue
-        if place.stakeholder == stakeholder:
+        if roll_entry.stakeholder == stakeholder:
             continue
         is_fixed = poll.people or ctx.group.stage is not GroupStatus.FORMING
-        if is_fixed and event.role not in representation.roles_in(tx, poll.id, place.number):
+        if is_fixed and event.role not in representation.roles_in(tx, poll.id, roll_entry.number):
             unchanged.append(
                 Text(
                     "{poll} opened before you had this role. There you still represent: {stakeholder}.",
                     poll=poll.short,
-                    stakeholder=StakeholderName(place.stakeholder),
+                    stakeholder=StakeholderName(roll_entry.stakeholder),
                 )
             )
             continue
         representation.move(tx, poll.id, event.participant, stakeholder)
-        roll = without_member(get_roll(poll), place.stakeholder, available=place.available)
-        places = ReservedVotes.parse(poll.marks)
-        if places.free[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
+        roll = without_member(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
+        reserved = ReservedVotes.parse(poll.marks)
+        if reserved.free[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
             stakeholder, 0
         ):
-            places.free[stakeholder] -= 1
+            reserved.free[stakeholder] -= 1
             roll = with_unmet(roll, {stakeholder: -1})
-        roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=place.available)
+        roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=roll_entry.available)
         row = polls.get_row(tx, poll.id)
-        row.roll, row.marks = roll_as_json(roll), str(places)
-        new: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
-        log_poll_event(ctx, poll, "poll.spoke", None, new)
+        row.roll, row.marks = roll_as_json(roll), str(reserved)
+        facts: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
+        log_poll_event(ctx, poll, "poll.spoke", None, facts)
     return join_lines(*unchanged) if unchanged else None

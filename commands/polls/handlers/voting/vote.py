@@ -1,7 +1,7 @@
-"""`/poll vote`: each person has one vote, and can change it until the poll closes.
+"""Casting, changing and withdrawing votes with `/poll vote`. Each person has one vote until the poll closes.
 
-Nothing happens as often as votes, so they are fast. One query reads the poll with all that is needed. One ballot and
-one entry of the record are written. People who vote alike share one answer (`answers.voted`).
+Voting is the most frequent command, so it is kept fast. One query loads the poll with everything needed,
+one ballot and one audit entry are written, and people who vote alike share a cached reply.
 """
 
 from __future__ import annotations
@@ -57,14 +57,13 @@ from storage.polls.states import OffReason, PollStatus, Reasons, Visibility
 from storage.session import UnitOfWork
 
 TAKE_BACK = "-"
-"""The choice on the button that takes a vote back. People type `none`, unless that is an answer."""
+"""The choice on the button that withdraws a vote. People type `none`, unless that is an option."""
 MOST_ASKED = 5
-"""Buttons among which somebody chooses."""
 _TAKE_BACK = keyword_set(f"{TAKE_BACK} none withdraw")
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """Raises CommandError: who cannot vote is told before they choose."""
+    """Build the ballot, after checking that the caller can vote and has seen the current text."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return ballot_forms.window(ctx, known, form)
@@ -76,17 +75,21 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 
 
 def vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
-    """A typed vote is for the text as it stands, so its answer repeats the question."""
+    """Cast, change or withdraw the caller's vote, or enter a vote for another member.
+
+    A vote on an outdated text is not counted. A typed vote applies to the current text, so its reply
+    repeats the question.
+    """
     poll = command.poll
     if command.for_ is None or ctx.person.gone:
         _must_have_vote(ctx, poll, command)
     if not text_version.is_current(ctx, poll, command.read):
         require_open(poll, ctx.now)
-        changed = text_version.news_of_vote(ctx, poll) if poll.unconfirmed else ()
-        return Reply(confirmations.asked_anew(poll, changed), ErrorCode.CONFLICT)
+        edit_notices = text_version.news_of_vote(ctx, poll) if poll.unconfirmed else ()
+        return Reply(confirmations.asked_anew(poll, edit_notices), ErrorCode.CONFLICT)
     reply = _vote(ctx, command) if command.for_ is None else _vote_for_member(ctx, command, command.for_)
-    if command.place and (more := ballot_forms.next_page(poll, command.place)):
-        reply = replace(reply, blocks=(*reply.blocks, *more))
+    if command.place and (next_page_prompt := ballot_forms.next_page(poll, command.place)):
+        reply = replace(reply, blocks=(*reply.blocks, *next_page_prompt))
     if command.read == poll.digest or _takes_back(poll, command.choice):
         return reply
     return replace(reply, blocks=confirmations.with_question(poll, reply.blocks))
@@ -94,44 +97,44 @@ def vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
 
 def _vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
     poll, languages = command.poll, text_version.languages(ctx)
-    if poll.place is None:  # They are away, and vote all the same.
+    if poll.place is None:  # The caller is away but votes anyway.
         poll = return_own_place(ctx, poll)
         command = replace(command, poll=poll)
-    place, shared = poll.place, poll.shared
-    assert place is not None, "the vote was just returned from the alternate"
+    voter, shared = poll.place, poll.shared
+    assert voter is not None, "the vote was just returned from the alternate"
     assert shared is not None, "the poll is stored"
     if _takes_back(poll, command.choice):
-        return _take_back(ctx, poll, place)
+        return _take_back(ctx, poll, voter)
     if poll.parts:
         if not command.reason:
             _must_have_reason(poll, "")
-        own = replace(place, entered_by=0)
-        reply = item_votes.vote(ctx, poll, own, command.choice, command.reason, languages)
+        own_voter = replace(voter, entered_by=0)
+        reply = item_votes.vote(ctx, poll, own_voter, command.choice, command.reason, languages)
         pending_voters.tell_asker_when_complete(ctx, poll)
         return reply
-    choice, reason, twice = _read_choice(ctx, command)
+    choice, reason, duplicate = _read_choice(ctx, command)
     if poll.visibility == Visibility.SECRET:
-        return _vote_secretly(ctx, poll, place, choice, reason)
-    if choice == place.choice and not reason:
-        reason = place.reason  # Confirming, or pressing again, does not take the reason back.
+        return _vote_secretly(ctx, poll, voter, choice, reason)
+    if choice == voter.choice and not reason:
+        reason = voter.reason  # Confirming a vote or clicking again keeps the reason.
     if not reason:
         _must_have_reason(poll, choice)
-    before = place.choice if poll.voted and place.choice else ""
-    is_up_to_date = place.digest == poll.digests.of_voter(languages) and not (
-        place.entered_by or place.changed_seq
+    previous = voter.choice if poll.voted and voter.choice else ""
+    is_up_to_date = voter.digest == poll.digests.of_voter(languages) and not (
+        voter.entered_by or voter.changed_seq
     )
-    if is_up_to_date and (choice, reason) == (before, place.reason):
-        return confirmations.voted(shared, choice, before, reason)  # They have this very vote already.
-    objection = _cast(ctx, poll, place, choice, reason, languages)
-    if choice == before and objection is None and reason != place.reason:
+    if is_up_to_date and (choice, reason) == (previous, voter.reason):
+        return confirmations.voted(shared, choice, previous, reason)  # The same vote is already stored.
+    objection = _cast(ctx, poll, voter, choice, reason, languages)
+    if choice == previous and objection is None and reason != voter.reason:
         return Reply(confirmations.saved(reason), otherwise=confirmations.take_back(poll))
-    by_role = ctx.membership_or_none is not None and bool(ctx.membership.held_by) and not before
-    speaks = voter_rolls.stakeholder_of(ctx.tx, poll.id, place.seat_id) if by_role else ""
-    reply = confirmations.voted(shared, choice, before, reason, twice, objection, speaks)
-    if speaks and (others := representation.choices(ctx.tx, ctx.group.id, ctx.membership.id)):
-        reply = replace(reply, blocks=(*reply.blocks, confirmations.speak_for(ctx.group.id, others)))
-    invitation = _invitation(ctx)
-    return replace(reply, blocks=(*reply.blocks, *invitation)) if invitation else reply
+    by_role = ctx.membership_or_none is not None and bool(ctx.membership.held_by) and not previous
+    stakeholder = voter_rolls.stakeholder_of(ctx.tx, poll.id, voter.seat_id) if by_role else ""
+    reply = confirmations.voted(shared, choice, previous, reason, duplicate, objection, stakeholder)
+    if stakeholder and (other_mappings := representation.choices(ctx.tx, ctx.group.id, ctx.membership.id)):
+        reply = replace(reply, blocks=(*reply.blocks, confirmations.speak_for(ctx.group.id, other_mappings)))
+    opt_in = _invitation(ctx)
+    return replace(reply, blocks=(*reply.blocks, *opt_in)) if opt_in else reply
 
 
 def store_vote(
@@ -143,10 +146,15 @@ def store_vote(
     languages: Sequence[str],
     entered_by: int = 0,
 ) -> None:
-    """Stores the vote of somebody who reads these languages. Its entry in the record does not tell them."""
+    """Store a non-secret ballot and its audit entry.
+
+    `languages` are those that the voter reads. They select the text version, and do not appear in the audit entry.
+    """
     tx, salts = ctx.tx, (ctx.generate_key(), ctx.generate_key() if reason else "")
-    vote, why = (salts[0], choice), (salts[1], reason)
-    ballots.cast(tx, poll.id, place.seat_id, poll.digests.of_voter(languages), vote, why, entered_by)
+    vote, salted_reason = (salts[0], choice), (salts[1], reason)
+    ballots.cast(
+        tx, poll.id, place.seat_id, poll.digests.of_voter(languages), vote, salted_reason, entered_by
+    )
     facts: dict[str, AuditValue] = {
         "digest": poll.digest,
         "choice": audit_chain.salted_hash(salts[0], "choice", choice),
@@ -155,8 +163,8 @@ def store_vote(
         facts["reason"] = audit_chain.salted_hash(salts[1], "reason", reason)
     if entered_by:
         facts["for"] = place.number
-    kind, by = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", place.number)
-    audit.append_entry(tx, poll.group_id, kind, ctx.now, by=by, subject=poll.short, facts=facts)
+    kind, actor = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", place.number)
+    audit.append_entry(tx, poll.group_id, kind, ctx.now, by=actor, subject=poll.short, facts=facts)
     if poll.part_of is not None:
         item_votes.after_vote_on_part(ctx, poll, replace(place, entered_by=entered_by), languages)
 
@@ -170,8 +178,7 @@ def _cast(
     languages: Sequence[str],
     entered_by: int = 0,
 ) -> LazyText | None:
-    """Stores the vote, and updates what depends on it. Returns what the voter is told of their objection, if it is
-    one."""
+    """Store a vote and update what depends on it. Return any notice about the voter's objection."""
     item_votes.must_be_free_to_grade(ctx.tx, poll, place)
     store_vote(ctx, poll, place, choice, reason, languages, entered_by)
     outbox.refresh_cards(ctx.tx, CARD, poll.key)
@@ -179,14 +186,14 @@ def _cast(
         pending_voters.tell_asker_when_complete(
             ctx, polls.get_parent_poll(ctx.tx, poll) if poll.part_of else poll
         )
-    objectable = OBJECT in VotingMethod(poll.method).traits.answers
-    return report_objection(ctx, poll, place, choice, reason) if objectable else None
+    allows_objection = OBJECT in VotingMethod(poll.method).traits.answers
+    return report_objection(ctx, poll, place, choice, reason) if allows_objection else None
 
 
 def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: PersonRef) -> Reply:
-    """A facilitator enters a vote that came by phone or e-mail. The person is told, and can change it."""
-    seat, tx = ctx.membership_or_none, ctx.tx
-    if seat is None or seat.acts_as.rank < Role.FACILITATOR.rank:
+    """Enter, as a facilitator, a vote that came by phone or email. The member is notified and can change it."""
+    membership, tx = ctx.membership_or_none, ctx.tx
+    if membership is None or membership.acts_as.rank < Role.FACILITATOR.rank:
         raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
     poll = polls.find_in_any_group(tx, command.poll.key, whose.person_id)
     assert poll is not None, "a poll is never deleted"
@@ -207,43 +214,42 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: Pers
     person = people.find_person(tx, whose.person_id)
     languages = (person.language if person and person.language else ctx.group.language,)
     if poll.parts:
-        theirs = replace(poll.place, entered_by=seat.number)
-        item_votes.vote(ctx, poll, theirs, command.choice, command.reason, languages)
-        entered = polls.find_voter(tx, poll.id, theirs.number)
-        names_parts = any(map(str.isdecimal, command.choice))
-        choice = item_votes.BY_PART if names_parts or not entered else entered.choice or item_votes.BY_PART
+        member_voter = replace(poll.place, entered_by=membership.number)
+        item_votes.vote(ctx, poll, member_voter, command.choice, command.reason, languages)
+        entered = polls.find_voter(tx, poll.id, member_voter.number)
+        names_items = any(map(str.isdecimal, command.choice))
+        choice = item_votes.BY_PART if names_items or not entered else entered.choice or item_votes.BY_PART
     else:
         choice, reason, _ = _read_choice(ctx, replace(command, poll=poll))
         if not reason:
             _must_have_reason(poll, choice)
-        _cast(ctx, poll, poll.place, choice, reason, languages, seat.number)
+        _cast(ctx, poll, poll.place, choice, reason, languages, membership.number)
     delivery_log.wake(tx, whose.person_id, ctx.now)
     return Reply(confirmations.entered(poll, whose.name, choice, has_address=bool(accounts)))
 
 
 def _invitation(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
-    """On some platforms people are asked first if they want messages: after their first vote."""
+    """Render the offer of private messages that follows a first vote, on platforms that require an opt-in."""
     if ctx.person.id is None or not ctx.tx.capabilities.get(ctx.account).requires_opt_in:
         return ()
-    rhythm = notifications.invite(ctx.tx, ctx.person.id)
-    return invitation(rhythm) if rhythm else ()
+    frequency = notifications.invite(ctx.tx, ctx.person.id)
+    return invitation(frequency) if frequency else ()
 
 
 def report_objection(
     ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
 ) -> LazyText | None:
-    """Tells other features if this vote objects, or does not any more. Returns what the voter is told of it."""
-    before = place.reason if place.choice == OBJECT else None
-    now = reason if choice == OBJECT else None
-    replies = ctx.emit(VoteChanged(poll, place.number, before, now))
+    """Emit `VoteChanged`, so that the vote raises or withdraws an objection. Return any notice for the voter."""
+    old_objection = place.reason if place.choice == OBJECT else None
+    new_objection = reason if choice == OBJECT else None
+    replies = ctx.emit(VoteChanged(poll, place.number, old_objection, new_objection))
     return replies[0] if replies else None
 
 
 def _vote_secretly(
     ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
 ) -> Reply:
-    """Nothing that is kept beside the ballot box may say what was voted: no entry, no draft, and an
-    answer that is kept without the choice."""
+    """Cast a secret ballot. No audit entry, draft or stored reply may reveal the choice."""
     if reason:
         raise CommandError(
             Text("This ballot is secret. A reason could show who wrote it. Please vote without one."),
@@ -267,7 +273,7 @@ def _vote_secretly(
     )
 
 
-# Taking it back
+# Withdrawing a vote
 
 
 def _takes_back(poll: Poll, typed: str) -> bool:
@@ -290,7 +296,10 @@ def _take_back(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter) -> Rep
 
 
 def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry: str) -> None:
-    """Removes the vote, if there is one. The record has no `entry` about a secret vote: not even that there was one."""
+    """Remove a voter's ballot, if there is one.
+
+    Removing a secret ballot leaves no audit entry, which would reveal that there was one.
+    """
     # The voter may need a reminder again.
     delivery_log.wake_participants(ctx.tx, poll.group_id, [place.number], ctx.now)
     if place.voted_secretly:
@@ -304,22 +313,25 @@ def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry
             item_votes.after_vote_on_part(ctx, poll, place)
 
 
-# Who may
+# Eligibility
 
 
 def _must_have_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None = None) -> None:
-    """Raises CommandError unless the poll is open and the caller can vote in it. Somebody who is away can, though a
-    substitute has their place. `command` has the vote, where one is given already."""
+    """Check that a poll is open and the caller can vote in it.
+
+    An absent member can vote even if an alternate has replaced them. `command` is the vote, if one was
+    already given.
+    """
     if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         raise not_open(poll)
     require_can_change_vote(ctx, poll)
     if poll.place is not None:
         return
     permissions.must_take_votes(poll)
-    aside = None if ctx.person.id is None else alternates.non_voter(ctx.tx, poll.id, ctx.person.id)
-    if aside is not None and aside.off == OffReason.RECUSED:
+    non_voter = None if ctx.person.id is None else alternates.non_voter(ctx.tx, poll.id, ctx.person.id)
+    if non_voter is not None and non_voter.off == OffReason.RECUSED:
         raise permission_denied(STEPPED_ASIDE)
-    if aside is None or aside.off != OffReason.AWAY:
+    if non_voter is None or non_voter.off != OffReason.AWAY:
         raise _no_vote(ctx, poll, command)
 
 
@@ -349,8 +361,8 @@ def _no_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) 
         join = blocks.make_button(Text("Join for the next one"), "member join", poll.group_id)
         return permission_denied(Text("This poll opened before you joined."), join)
     comment = make_poll_button(poll, Text("Add a comment"), "objection raise", kind="comment")
-    sighting = ctx.request.known.sighting
-    if sighting is not None and sighting.since is not None and sighting.since > poll.opens_at:
+    status = ctx.request.known.sighting
+    if status is not None and status.since is not None and status.since > poll.opens_at:
         return permission_denied(Text("You came after this poll opened, so you cannot vote on it."), comment)
     if ctx.membership.acts_as is Role.OBSERVER:
         return permission_denied(Text("Observers cannot vote. You can add a comment."), comment)
@@ -362,7 +374,10 @@ def _no_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) 
 def _join_by_vote(
     ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None
 ) -> MembershipRequiredError:
-    """It counts when they join. A secret vote is never stored before that."""
+    """Return the error that offers to join the group, after which the vote counts.
+
+    A secret vote is never stored in the meantime.
+    """
     is_secret, text = poll.visibility == Visibility.SECRET, VOTE_JOIN_PROMPT.refusal
     if ctx.person.waits:
         text = NOT_LET_IN
@@ -375,50 +390,50 @@ def _join_by_vote(
     )
 
 
-# What was typed
+# Parsing the choice
 
 
 def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """Whether the caller can vote on a poll, and what they typed is an answer to it: `/vote Rome`."""
-    typed = ctx.request.given.get("choice", "")
-    if not permissions.can_vote(ctx, poll) or not typed or typed.casefold() in _TAKE_BACK:
+    """Return whether the caller can vote in a poll and any choice that they typed fits it, as in `/vote Rome`."""
+    raw = ctx.request.given.get("choice", "")
+    if not permissions.can_vote(ctx, poll) or not raw or raw.casefold() in _TAKE_BACK:
         return permissions.can_vote(ctx, poll)
-    return bool(split_vote(load_rules(poll.rules), poll.options, typed)[0])
+    return bool(split_vote(load_rules(poll.rules), poll.options, raw)[0])
 
 
 def _read_choice(ctx: CommandContext[UnitOfWork], command: Vote) -> tuple[str, str, str]:
-    """The choice as it is stored, the reason, and an answer that stood twice."""
-    poll, typed, reason = command.poll, command.choice, command.reason
-    before = own_choice(ctx, poll) if typed == AS_BEFORE or command.place else ""
-    if typed == AS_BEFORE and before:
-        return before, reason, ""
+    """Return the choice in stored form, the reason, and any option that was named twice."""
+    poll, raw, reason = command.poll, command.choice, command.reason
+    previous = own_choice(ctx, poll) if raw == AS_BEFORE or command.place else ""
+    if raw == AS_BEFORE and previous:
+        return previous, reason, ""
     rules = load_rules(poll.rules)
     if rules.method is VotingMethod.AVAILABILITY:
-        typed = times_as_numbers(ctx, poll.options, typed)
+        raw = times_as_numbers(ctx, poll.options, raw)
     try:
-        choice, twice = read_vote(rules, poll.options, typed, before, command.place)
-    except InvalidChoiceError as bad:
-        if read_also(typed):  # `me abstengo`, in an English group
+        choice, duplicate = read_vote(rules, poll.options, raw, previous, command.place)
+    except InvalidChoiceError as error:
+        if read_also(raw):  # Retry in another language, as for `me abstengo` in an English group.
             return _read_choice(ctx, command)
-        raise _reject_choice(ctx, command, bad) from None
+        raise _reject_choice(ctx, command, error) from None
     if rules.method is VotingMethod.SCORE and command.place:
-        choice = ballot_forms.with_other_pages(poll, choice, before, command.place)
+        choice = ballot_forms.with_other_pages(poll, choice, previous, command.place)
     if "=" in choice and rules.counting is TallyMethod.SCOTTISH_STV:
         raise _one_at_each_place(poll, choice)
-    return choice, reason, twice
+    return choice, reason, duplicate
 
 
 def _one_at_each_place(poll: Poll, choice: str) -> CommandError:
-    """Where a vote counts only as far as it names one answer at a time, it is asked which one comes first."""
+    """Return the error that asks which tied option comes first, for a count that allows no equal ranks."""
     tiers = [tier.split("=") for tier in choice.split(">")]
-    place = next(place for place, tier in enumerate(tiers) if len(tier) > 1)
-    asked = Text("Who comes next?") if place else Text("Who comes first?")
+    rank = next(rank for rank, tier in enumerate(tiers) if len(tier) > 1)
+    question = Text("Who comes next?") if rank else Text("Who comes first?")
     buttons = []
-    for first in tiers[place]:
-        rest = [pick for pick in tiers[place] if pick != first]
-        again = ">".join(map("=".join, (*tiers[:place], [first], rest, *tiers[place + 1 :])))
-        buttons.append(vote_button(poll, confirmations.vote_in_words(poll, first), choice=again))
-    text = Text("One answer at each place. {asked}", asked=asked)
+    for first in tiers[rank]:
+        rest = [pick for pick in tiers[rank] if pick != first]
+        ranking = ">".join(map("=".join, (*tiers[:rank], [first], rest, *tiers[rank + 1 :])))
+        buttons.append(vote_button(poll, confirmations.vote_in_words(poll, first), choice=ranking))
+    text = Text("One answer at each place. {asked}", asked=question)
     return CommandError(text, ErrorCode.INCOMPLETE, buttons=tuple(buttons[:MOST_ASKED]))
 
 
@@ -437,6 +452,7 @@ def _reject_choice(ctx: CommandContext[UnitOfWork], command: Vote, error: Invali
 
 
 def _must_have_reason(poll: Poll, choice: str) -> None:
+    """Check that a vote may be cast without a reason."""
     if choice == OBJECT:
         raise invalid_argument("reason", Text("What would go wrong? An objection needs its reason."))
     if poll.reasons == Reasons.REQUIRED:

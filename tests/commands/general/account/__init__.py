@@ -1,0 +1,1 @@
+"""Tests of personal commands: the inbox, settings, account linking and privacy."""

@@ -1,4 +1,4 @@
-"""The daily message: when it comes, what it contains, and whom the channel names instead."""
+"""The daily message: its timing, its content, and the fallback mention in the channel."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ _KEPT = sa.select(OUTBOX.c.kind)
 
 
 async def noted(world: World, name: str, *, urgent: bool = False) -> None:
-    """A feature notes that somebody has news."""
+    """Schedule a notification for a member, as a feature would."""
 
-    def note(tx: UnitOfWork) -> None:
-        person = tx.find_named(1, name, None)[0].person_id
-        assert person is not None
-        delivery_log.wake(tx, person, world.now, urgent=urgent)
+    def wake(tx: UnitOfWork) -> None:
+        person_id = tx.find_named(1, name, None)[0].person_id
+        assert person_id is not None
+        delivery_log.wake(tx, person_id, world.now, urgent=urgent)
 
-    await world.app.store.write(note)
+    await world.app.store.write(wake)
 
 
 async def asked(world: World, question: str = "Send it?", closes: str = "tomorrow 12:00") -> None:
@@ -40,34 +40,34 @@ async def test_news_come_at_nine_on_a_working_day_in_one_message(world: World) -
     await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await asked(world, "Send it?", TUESDAY)
     await asked(world, "Meet weekly?", TUESDAY)
-    await asked(world, "Next year?", "18 december")  # It is told on the day before it closes.
+    await asked(world, "Next year?", "18 december")  # Announced on the day before it closes.
     await world.passes_until(FRIDAY)
     await noted(world, "ben")
-    assert (await world.passes(days=2)).told("ben") == []  # the weekend is quiet
+    assert (await world.passes(days=2)).told("ben") == []  # The weekend is quiet.
     (message,) = (await world.passes(hours=18)).told("ben")
     assert "2 things wait for you" in message
     assert "Send it?" in message
     assert "Meet weekly?" in message
-    # Nothing is new, so there is no other.
+    # Nothing is new, so no further message is sent.
     assert (await world.passes(days=3)).told("ben") == []
 
 
 @pytest.mark.parametrize(
-    ("opens", "closes", "told"),
+    ("opens", "closes", "sent_on"),
     [
         (date(2026, 12, 1), "3 december 12:00", date(2026, 12, 2)),
         (date(2026, 12, 1), "4 december 23:00", date(2026, 12, 3)),
-        (date(2026, 12, 3), "7 december 12:00", date(2026, 12, 4)),  # a Monday: not on the weekend
+        (date(2026, 12, 3), "7 december 12:00", date(2026, 12, 4)),  # Closes on a Monday, so sent on Friday.
         (date(2026, 12, 1), "3 december 10:00", date(2026, 12, 2)),
     ],
 )
 async def test_a_poll_is_told_in_the_message_of_the_day_before_it_closes(
-    world: World, opens: date, closes: str, told: date
+    world: World, opens: date, closes: str, sent_on: date
 ) -> None:
     await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await world.passes_until(datetime.combine(opens, time(10), UTC))
     await asked(world, "Send it?", closes)
-    nine = datetime.combine(told, time(9), UTC)
+    nine = datetime.combine(sent_on, time(9), UTC)
     assert not (await world.passes_until(nine - timedelta(minutes=1))).told("ben")
     assert "Send it?" in (await world.passes(minutes=1)).told("ben")[0]
 
@@ -86,19 +86,19 @@ async def test_of_many_people_each_hears_of_a_poll_though_they_are_noted_some_at
     people = await seated(world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), GOVERNMENT))
     monkeypatch.setattr(delivery_log, "WAKE_BATCH_SIZE", 2)
     await asked(world, closes="3 december 12:00")
-    heard = await world.passes(days=1)
-    assert [len(heard.told(each.name)) for each in people] == [1] * 5
+    response = await world.passes(days=1)
+    assert [len(response.told(actor.name)) for actor in people] == [1] * 5
 
 
 async def test_of_old_messages_nothing_is_kept(world: World) -> None:
-    """They stay where they were posted. Only the newest is edited."""
+    """Older messages stay where they were posted, and only the latest one is ever edited."""
     await seated(world, ana=GOVERNMENT, ben=CIVIL)
     for day in (3, 4, 5):
         await asked(world, f"Meet on the {day}th?", f"{day} december 12:00")
-    heard = await world.passes(days=3)
-    assert len(heard.told("ben")) == 2
-    kept = await world.reads(lambda tx: list(tx.exec(_KEPT)))
-    assert sorted(kind for (kind,) in kept if kind == notifications.DAILY) == [notifications.DAILY] * 2, (
+    response = await world.passes(days=3)
+    assert len(response.told("ben")) == 2
+    rows = await world.reads(lambda tx: list(tx.exec(_KEPT)))
+    assert sorted(kind for (kind,) in rows if kind == notifications.DAILY) == [notifications.DAILY] * 2, (
         "one for each"
     )
 
@@ -121,7 +121,7 @@ async def test_a_day_with_a_message_is_followed_by_one_without(world: World) -> 
 
 @pytest.mark.parametrize("closes", ["friday 10:00", "friday 23:00"])
 async def test_what_cannot_wait_comes_on_a_day_of_rest(world: World, closes: str) -> None:
-    """Nobody first hears of a vote on the day on which it closes."""
+    """Nobody should first learn of a poll on the day it closes."""
     await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await asked(world, "Send it?", "thursday 12:00")
     await world.passes(days=1)
@@ -158,7 +158,7 @@ async def test_each_thing_is_told_once(world: World) -> None:
     (message,) = (await world.passes(hours=28)).told("ben")
     assert "Order tea" in message
     assert "Book the room" not in message
-    # Somebody asks for it, so it is news once more.
+    # A manual reminder makes the item appear again.
     await ana.says("/action remind A-1")
     (message,) = (await world.passes(days=3)).told("ben")
     assert "Book the room" in message
@@ -188,8 +188,8 @@ async def test_what_was_dealt_with_meanwhile_is_no_news(world: World) -> None:
 async def test_what_is_due_before_the_next_message_goes_at_once(world: World) -> None:
     ana, _ = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     for text, due in (("Book the room", "today 16:00"), ("Order tea", "today 18:00")):
-        heard = await ana.says(f'/action add "{text}" who:@ben due:"{due}"')
-        (message,) = (post for post in heard.step.posts if post.channel == "dm:ben")
+        response = await ana.says(f'/action add "{text}" who:@ben due:"{due}"')
+        (message,) = (post for post in response.step.posts if post.channel == "dm:ben")
         assert (text in message.text, message.edited) == (True, False)
     assert not (await ana.says('/action add "Send the report" who:@ben')).told("ben"), "that can wait"
 
@@ -210,10 +210,10 @@ async def test_who_wants_none_is_named_on_the_pinned_card(world: World) -> None:
     await ben.says("/settings messages:channel")
     await ana.says('/action add "Book the room" who:@ben due:tomorrow')
     await noted(world, "ben", urgent=True)
-    heard = await world.passes(minutes=2)
-    assert heard.told("ben") == []
-    assert "something waits for you." in heard.post()
-    assert all(post.edited for post in heard.step.posts)
+    response = await world.passes(minutes=2)
+    assert response.told("ben") == []
+    assert "something waits for you." in response.post()
+    assert all(post.edited for post in response.step.posts)
 
 
 async def test_the_names_go_from_the_channel_once_nothing_waits_for_them(world: World) -> None:

@@ -1,4 +1,4 @@
-"""The one message a day, and the post for those whom no private message reaches."""
+"""Views of the daily message and of the invitation to receive it."""
 
 from __future__ import annotations
 

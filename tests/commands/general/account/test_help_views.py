@@ -1,4 +1,4 @@
-"""What `/help` lists, by what somebody may do."""
+"""The commands that `/help` lists for each role."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.support.harness import World
 
 async def test_the_list_is_longer_for_those_who_may_do_more(world: World) -> None:
     ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea" rules:balanced')  # Facilitators ask the questions.
+    await ana.says('/group create "Tea" rules:balanced')  # Only facilitators can open polls.
     await ben.says("/member join government")
     await ben.says("/help")
     assert isinstance(world.answer, Reply)

@@ -1,11 +1,8 @@
-"""Oneself: the inbox, the help, my settings."""
+"""Personal commands: the inbox, help and settings."""
 
 from __future__ import annotations
-
 import re
-
 import pytest
-
 from bot.errors import ErrorCode
 from commands import FEATURES
 from commands.general.account.views.help_topics import GLOSSARY
@@ -13,10 +10,10 @@ from tests.support.harness import World
 from tests.support.snapshot import played_once
 
 TYPED = [
-    handles.command
+    handler.command
     for feature in FEATURES
-    for handles in feature.commands
-    if handles.command.permission.of_people
+    for handler in feature.commands
+    if handler.command.permission.of_people
 ]
 
 
@@ -27,17 +24,21 @@ async def tea(world: World) -> None:
     await ben.says("/member join government")
 
 
-# What waits for me
+# Inbox
 
 
 async def test_the_inbox_shows_every_group_wherever_one_asks(world: World) -> None:
     await tea(world)
     ben = world.person("ben")
     await ben.says('/group create "Coffee"', "#coffee")
-    for heard in (await ben.says("/me"), await ben.says("/inbox", "#elsewhere"), await ben.whispers("/wg")):
-        assert "Tea WG" in heard.text
-        assert "Coffee" in heard.text
-    # The group of the channel stands first.
+    for response in (
+        await ben.says("/me"),
+        await ben.says("/inbox", "#elsewhere"),
+        await ben.whispers("/wg"),
+    ):
+        assert "Tea WG" in response.text
+        assert "Coffee" in response.text
+    # The current channel's group comes first.
     assert (text := (await ben.says("/me", "#coffee")).text).index("Coffee") < text.index("Tea WG")
 
 
@@ -45,8 +46,8 @@ async def test_who_has_no_seat_in_the_group_of_a_channel_can_take_one_at_once(wo
     await tea(world)
     cleo = world.person("cleo")
     await cleo.says("/me")
-    asked = await cleo.presses("Join")
-    assert "Tea WG" in asked.text or "stakeholder" in asked.text
+    response = await cleo.presses("Join")
+    assert "Tea WG" in response.text or "stakeholder" in response.text
 
 
 # Help
@@ -56,43 +57,47 @@ NOUNS = sorted({command.path.partition(" ")[0] for command in TYPED})
 
 
 async def test_a_topic_has_sixty_words_at_most_and_an_example(world: World) -> None:
-    for topic in (*NOUNS, *(each.named("en") for each in GLOSSARY)):
-        heard = await world.person("ana").says(f"/help {topic}")
-        assert heard.ok, topic
-        assert len(re.findall(r"[^\W_][\w’'-]*", heard.text)) <= 60, heard.text
-        assert any(line.startswith("For example: /") for line in heard.text.splitlines()), heard.text
+    for topic in (*NOUNS, *(term.named("en") for term in GLOSSARY)):
+        response = await world.person("ana").says(f"/help {topic}")
+        assert response.ok, topic
+        assert len(re.findall(r"[^\W_][\w’'-]*", response.text)) <= 60, response.text
+        assert any(line.startswith("For example: /") for line in response.text.splitlines()), response.text
         for command in TYPED if topic in NOUNS else ():
             noun, _, verb = command.path.partition(" ")
-            assert noun != topic or verb in heard.text
+            assert noun != topic or verb in response.text
 
 
 async def test_every_command_has_a_page_of_its_own(world: World) -> None:
     for command in TYPED:
-        heard = await world.person("ana").says(f"/help {command.path}")
-        assert heard.ok, command.path
-        assert heard.text.startswith(f"/{command.get_slash_name() or command.path}")
-        assert len(heard.text.splitlines()) <= 12, heard.text
+        response = await world.person("ana").says(f"/help {command.path}")
+        assert response.ok, command.path
+        assert response.text.startswith(f"/{command.get_slash_name() or command.path}")
+        assert len(response.text.splitlines()) <= 12, response.text
 
 
 async def test_commands_of_the_clock_are_nobodys_business(world: World) -> None:
-    also = {name for command in TYPED for name in command.aliases}
+    aliases = {name for command in TYPED for name in command.aliases}
     paths = [
-        handles.command.path
+        handler.command.path
         for feature in FEATURES
-        for handles in feature.commands
-        if not handles.command.permission.of_people and handles.command.path not in also
+        for handler in feature.commands
+        if not handler.command.permission.of_people and handler.command.path not in aliases
     ]
     assert paths
-    paths += [job.kind for feature in FEATURES for job in feature.jobs if job.kind not in also]
+    paths += [job.kind for feature in FEATURES for job in feature.jobs if job.kind not in aliases]
     for path in paths:
         assert (await world.person("ana").says(f"/help {path}")).why is ErrorCode.NOT_FOUND
 
 
-@pytest.mark.parametrize(("typed", "near"), [("membr", "/help member"), ("member jion", "/help member join")])
-async def test_an_unknown_topic_is_answered_with_the_nearest(world: World, typed: str, near: str) -> None:
-    refused = await world.person("ana").says(f"/help {typed}")
-    assert refused.why is ErrorCode.NOT_FOUND
-    assert near in refused.text
+@pytest.mark.parametrize(
+    ("text", "suggestion"), [("membr", "/help member"), ("member jion", "/help member join")]
+)
+async def test_an_unknown_topic_is_answered_with_the_nearest(
+    world: World, text: str, suggestion: str
+) -> None:
+    rejected = await world.person("ana").says(f"/help {text}")
+    assert rejected.why is ErrorCode.NOT_FOUND
+    assert suggestion in rejected.text
 
 
 async def test_a_question_leads_to_the_last_word_that_has_help(world: World) -> None:
@@ -100,9 +105,9 @@ async def test_a_question_leads_to_the_last_word_that_has_help(world: World) -> 
 
 
 async def test_a_topic_like_nothing_leads_to_the_list(world: World) -> None:
-    refused = await world.person("ana").says("/help zzzzzz")
-    assert refused.why is ErrorCode.NOT_FOUND
-    assert "/help" in refused.text
+    rejected = await world.person("ana").says("/help zzzzzz")
+    assert rejected.why is ErrorCode.NOT_FOUND
+    assert "/help" in rejected.text
 
 
 async def test_a_noun_alone_is_a_question(world: World) -> None:
@@ -133,7 +138,7 @@ async def test_one_chooses_a_zone_and_moments_follow(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "saved"),
+    ("text", "saved"),
     [
         ("zone:Senegal", "Saved: Dakar."),
         ("zone:Allemagne", "Saved: Berlin."),
@@ -142,12 +147,12 @@ async def test_one_chooses_a_zone_and_moments_follow(world: World) -> None:
         ("french", "Enregistré\xa0: français."),
     ],
 )
-async def test_countries_and_languages_are_understood(world: World, typed: str, saved: str) -> None:
-    assert (await world.person("ana").says(f"/settings {typed}")).text == saved
+async def test_countries_and_languages_are_understood(world: World, text: str, saved: str) -> None:
+    assert (await world.person("ana").says(f"/settings {text}")).text == saved
 
 
 async def test_what_nobody_can_choose_is_refused(world: World) -> None:
-    for typed, says in [
+    for text, expected in [
         ("zone:Brazil", "Try America/Sao_Paulo"),
         ("zone:Sengal", "Try Africa/Dakar."),
         ("zone:naroibi", "Try Africa/Nairobi"),
@@ -155,9 +160,9 @@ async def test_what_nobody_can_choose_is_refused(world: World) -> None:
         ("language:klingon", "I speak English, "),
         ("at:3:00", "Choose one of 7, 8, 9"),
     ]:
-        refused = await world.person("ana").says(f"/settings {typed}")
-        assert refused.why is ErrorCode.MALFORMED, typed
-        assert says in refused.text
+        rejected = await world.person("ana").says(f"/settings {text}")
+        assert rejected.why is ErrorCode.MALFORMED, text
+        assert expected in rejected.text
 
 
 async def test_settings_are_no_entries_of_the_record(world: World) -> None:

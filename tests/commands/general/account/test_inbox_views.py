@@ -1,4 +1,4 @@
-"""What `/inbox` shows: what waits, my groups, and how to start something."""
+"""Views of `/inbox`: pending items, the member's groups and the shortcut buttons."""
 
 from __future__ import annotations
 

@@ -1,32 +1,42 @@
-"""What is stored of somebody: they are told, they get it, they have it erased, and come back as somebody new."""
+"""Personal data: the privacy notice, export, erasure, and rejoining after erasure."""
 
 from __future__ import annotations
-
 import json
-
 import pytest
-
 from adapters.console.simulation import account
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply, RequestSource
+from bot.models.interactions import Reply
+from bot.models.interactions import RequestSource
 from storage.account import erased_accounts
-from tests.support.harness import Actor, Heard, World
+from tests.support.harness import Actor
+from tests.support.harness import Heard
+from tests.support.harness import World
 from tests.support.sample_member_lists import civil
-from tests.support.scenarios.charter_group import tea, votes
-from tests.support.scenarios.personal_data import SAID, lived, traces
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
-from tests.support.scenarios.rotations import CREATE, begun, holders
+from tests.support.scenarios.charter_group import tea
+from tests.support.scenarios.charter_group import votes
+from tests.support.scenarios.personal_data import SAID
+from tests.support.scenarios.personal_data import lived
+from tests.support.scenarios.personal_data import traces
+from tests.support.scenarios.poll_group import CIVIL
+from tests.support.scenarios.poll_group import GOVERNMENT
+from tests.support.scenarios.poll_group import PRIVATE
+from tests.support.scenarios.poll_group import entries
+from tests.support.scenarios.poll_group import facts
+from tests.support.scenarios.poll_group import seated
+from tests.support.scenarios.rotations import CREATE
+from tests.support.scenarios.rotations import begun
+from tests.support.scenarios.rotations import holders
 
 pytestmark = pytest.mark.postgres
 
 
-def flat(heard: Heard) -> str:
-    return " ".join(heard.text.split())
+def flat(response: Heard) -> str:
+    return " ".join(response.text.split())
 
 
 async def erases(actor: Actor) -> Heard:
-    asked = await actor.says("/privacy erase")
-    assert "This cannot be undone." in flat(asked)
+    response = await actor.says("/privacy erase")
+    assert "This cannot be undone." in flat(response)
     return await actor.presses("Erase my data")
 
 
@@ -38,15 +48,17 @@ async def test_nothing_leads_to_somebody_who_was_erased(world: World) -> None:
     assert all(word in exported for word in ("zoe", *SAID)), "and all of it is exported"
     assert "for the test" not in exported, "not what somebody else said of others"
 
-    heard = await erases(zoe)
-    assert "Erased. Nothing here leads to you now" in flat(heard)
-    assert "You have left Tea." in heard.text
-    left = await traces(world, "zoe", *SAID)
-    assert left == {("roll", "Leafwise"), ("roll", "Polynesia")}, "which the open polls may count by"
-    assert any("From participant 2." in post for post in heard.posts), "the cards are redrawn"
+    response = await erases(zoe)
+    assert "Erased. Nothing here leads to you now" in flat(response)
+    assert "You have left Tea." in response.text
+    remaining = await traces(world, "zoe", *SAID)
+    assert remaining == {("roll_entry", "Leafwise"), ("roll_entry", "Polynesia")}, (
+        "which the open polls may count by"
+    )
+    assert any("From participant 2." in post for post in response.posts), "the cards are redrawn"
     assert "New for you: Wash cups." in (await ana.says("/me")).text, "what the group has to do stays"
     assert "Dry cups" in (await ana.says("/action list state:done")).text
-    assert heard.told("zoe") == []
+    assert response.told("zoe") == []
     assert "fit together" in (await ana.says("/record verify")).text
 
     shown = flat(await ana.says("/objection show O-1"))
@@ -65,15 +77,15 @@ async def test_nothing_leads_to_somebody_who_was_erased(world: World) -> None:
 
 
 async def whole_export(actor: Actor) -> str:
-    """All pages, as somebody reads them who presses on."""
-    heard = await actor.whispers("/privacy export")
-    told = [flat(heard)]
-    while "Next page" in heard.text:
-        heard = await actor.presses("Next page")
-        assert heard.ok, heard.text
-        told.append(flat(heard))
-    assert "page 1 of" in told[0]
-    return " ".join(told)
+    """Return the text of all pages of the export."""
+    response = await actor.whispers("/privacy export")
+    pages = [flat(response)]
+    while "Next page" in response.text:
+        response = await actor.presses("Next page")
+        assert response.ok, response.text
+        pages.append(flat(response))
+    assert "page 1 of" in pages[0]
+    return " ".join(pages)
 
 
 async def test_a_card_is_redrawn_without_what_they_wrote_on_it(world: World) -> None:
@@ -90,7 +102,7 @@ async def test_a_card_is_redrawn_without_what_they_wrote_on_it(world: World) -> 
 
 
 async def test_of_several_groups_and_rows_only_ones_own_are_exported_and_redrawn(world: World) -> None:
-    """Numbers are given in each group: Zoe is 3 in one and 2 in the other, where somebody else is 3."""
+    """Participant numbers are per group: Zoe is 3 in Tea and 2 in Coffee, where Ana is 3."""
     ana, ben, zoe = await seated(world, ana=GOVERNMENT, ben=CIVIL, zoe=CIVIL)
     dan = world.person("dan")
     assert (await dan.says('/group create "Coffee"', "#coffee")).ok
@@ -104,13 +116,13 @@ async def test_of_several_groups_and_rows_only_ones_own_are_exported_and_redrawn
     ):
         assert (await actor.says(line, channel)).ok, line
     exported = await whole_export(zoe)
-    assert exported.count('{"action": "A-') == 2
-    assert exported.count('{"action": "A-2", "participant": 3}') == 1, "in Tea"
-    assert exported.count('{"action": "A-1", "participant": 2}') == 1, "in Coffee"
-    heard = await erases(zoe)
-    assert "Buy tea. ana" in heard.post()
-    assert "Grind beans. dan" in heard.post("#coffee")
-    assert "Wash cups. ben" in heard.post()
+    assert exported.count('{"action_item": "A-') == 2
+    assert exported.count('{"action_item": "A-2", "participant": 3}') == 1, "in Tea"
+    assert exported.count('{"action_item": "A-1", "participant": 2}') == 1, "in Coffee"
+    response = await erases(zoe)
+    assert "Buy tea. ana" in response.post()
+    assert "Grind beans. dan" in response.post("#coffee")
+    assert "Wash cups. ben" in response.post()
     assert (await ben.says("/privacy")).ok
 
 
@@ -124,7 +136,7 @@ async def test_long_and_odd_words_are_exported_whole(world: World) -> None:
     assert (await ben.says("/privacy export page:99")).why is ErrorCode.MALFORMED
 
 
-# What is told
+# The privacy notice
 
 
 async def test_a_stranger_has_no_data(world: World) -> None:
@@ -138,9 +150,9 @@ async def test_looking_at_what_goes_changes_nothing(world: World) -> None:
     *_, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     before = await entries(world)
     for line in ("/privacy erase", "/privacy erase sure:no"):
-        asked = await ben.says(line)
-        assert asked.why is ErrorCode.INCOMPLETE
-        assert "This cannot be undone." in flat(asked)
+        response = await ben.says(line)
+        assert response.why is ErrorCode.INCOMPLETE
+        assert "This cannot be undone." in flat(response)
     assert (await ben.presses("Keep it")).ok
     assert await entries(world) == before
     assert (await ben.says("/privacy erase sure:yes")).ok
@@ -152,9 +164,9 @@ async def test_looking_at_what_goes_changes_nothing(world: World) -> None:
 
 async def test_the_last_coordinator_hands_over_first(world: World) -> None:
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    heard = await ana.says("/privacy erase")
-    assert heard.why is ErrorCode.CONFLICT, "she is not asked first"
-    assert "You are the only coordinator of Tea. Choose another one" in flat(heard)
+    response = await ana.says("/privacy erase")
+    assert response.why is ErrorCode.CONFLICT, "she is not asked first"
+    assert "You are the only coordinator of Tea. Choose another one" in flat(response)
     assert (await ana.says("/me")).text.count("Tea")
     assert (await ana.says("/member role @ben coordinator")).ok
     assert (await erases(ana)).ok
@@ -182,8 +194,8 @@ async def test_a_secret_poll_counts_who_voted_and_was_erased(world: World) -> No
         assert (await actor.says("/poll vote P-1 Ada")).ok
     *_, zoe = others
     assert (await erases(zoe)).ok
-    heard = await zoe.says("/poll vote P-1 Bob")
-    assert heard.why is ErrorCode.NOT_ALLOWED
+    response = await zoe.says("/poll vote P-1 Bob")
+    assert response.why is ErrorCode.NOT_ALLOWED
     shown = flat(await ana.says("/poll show P-1"))
     assert "Civil society 1 of 1" in shown
     closed = flat(await world_closes(world))
@@ -197,25 +209,25 @@ async def world_closes(world: World) -> Heard:
 
 
 async def test_a_cap_on_affiliations_counts_as_before_until_the_poll_is_over(world: World) -> None:
-    """Of three ballots of one affiliation one counts, though one of the three is erased."""
+    """Three ballots from one affiliation count as one, although one of the voters is erased."""
     actors = await tea(world, "w3c-vote")
     assert (await actors["ana"].says('/poll open "Adopt the draft?"')).ok
     await votes(actors, "P-1", yes="cleo carl cora dan dora", no="cid")
     assert (await erases(actors["cora"])).ok
-    assert any(table == "roll" for table, _ in await traces(world, "leaf"))
+    assert any(table == "roll_entry" for table, _ in await traces(world, "leaf"))
     await world.passes(days=20)
     assert "Yes: 3. No: 1." in flat(await actors["ana"].says("/poll show P-1"))
 
 
 async def test_whose_night_it_is_counts_until_the_poll_is_over(world: World) -> None:
-    """At ten in UTC it is one in the morning in Anchorage, and eleven at twenty: nobody knows any more for whom."""
+    """In Anchorage, 10:00 UTC is 01:00 and 20:00 UTC is 11:00."""
     ana, zoe = await seated(world, ana=GOVERNMENT, zoe=CIVIL)
-    moments = "3 march 2027 10:00 | 3 march 2027 20:00"
-    assert (await ana.says(f'/poll open "When?" method:availability options:"{moments}"')).ok
+    slots = "3 march 2027 10:00 | 3 march 2027 20:00"
+    assert (await ana.says(f'/poll open "When?" method:availability options:"{slots}"')).ok
     assert (await zoe.says("/settings zone:America/Anchorage")).ok
     for actor in (ana, zoe):
-        heard = await actor.says("/poll vote P-1 yes, yes")
-        assert heard.ok, heard.text
+        response = await actor.says("/poll vote P-1 yes, yes")
+        assert response.ok, response.text
     assert (await erases(zoe)).ok
     assert await traces(world, "America/Anchorage") == {("person", "America/Anchorage")}
     message = (await world.passes(days=7)).post()
@@ -255,7 +267,7 @@ async def test_past_turns_do_not_tell_the_region(world: World) -> None:
     assert (await zed.says(CREATE)).ok
     await world.passes(days=16)
     assert "zoe" in await holders(world)
-    assert ("turn_holder", "Polynesia") in await traces(world, "Polynesia")
+    assert ("turn_assignment", "Polynesia") in await traces(world, "Polynesia")
     await erases(zoe)
     assert await traces(world, "Polynesia", "zoe") == set()
 
@@ -265,14 +277,14 @@ async def test_an_objection_stands_without_its_words_and_can_be_ruled_on(world: 
     assert (await ana.says("/member role @ben facilitator")).ok
     assert (await ana.says('/poll open "Adopt?" method:consent')).ok
     assert (await cleo.says('/poll vote P-1 object reason:"No budget"')).ok
-    heard = await erases(cleo)
-    assert "No budget" not in heard.post()
-    assert "participant 3 objects" in heard.post()
+    response = await erases(cleo)
+    assert "No budget" not in response.post()
+    assert "participant 3 objects" in response.post()
     ruled = await ben.says('/objection rule O-1 "Nobody can say any more what it was"')
     assert ruled.ok, ruled.text
 
 
-# Coming back
+# Rejoining
 
 
 async def test_a_list_does_not_bring_back_who_was_erased(world: World) -> None:
@@ -287,9 +299,11 @@ async def test_a_list_does_not_bring_back_who_was_erased(world: World) -> None:
     listed = (await ana.says("/member list")).text
     assert "eve" in listed
     assert "zoe" not in listed
-    assert await traces(world, "zoe") <= {("request", "zoe")}, "what others typed later is known for an hour"
-    marks = await world.reads(lambda tx: erased_accounts.among(tx, [account("zoe"), account("dan")]))
-    assert marks == {account("zoe")}
+    assert await traces(world, "zoe") <= {("handled_request", "zoe")}, (
+        "what others typed later is known for an hour"
+    )
+    erased = await world.reads(lambda tx: erased_accounts.among(tx, [account("zoe"), account("dan")]))
+    assert erased == {account("zoe")}
 
     assert (await ana.says('/member add @zoe "civil society"')).ok, "a coordinator adds her by hand"
     assert "zoe" in (await ana.says("/member list")).text
@@ -299,15 +313,15 @@ async def test_a_list_does_not_bring_back_who_was_erased(world: World) -> None:
 async def test_who_comes_back_is_somebody_new(world: World) -> None:
     ana, zoe = await lived(world)
     assert (await erases(zoe)).ok
-    gone = flat(await zoe.says("/privacy"))
-    assert "Convenor keeps nothing about you. You erased your data once." in gone
+    notice = flat(await zoe.says("/privacy"))
+    assert "Convenor keeps nothing about you. You erased your data once." in notice
     assert (await zoe.says("/privacy erase sure:yes")).ok, "twice is once"
-    heard = await zoe.says('/member join "civil society"')
-    assert heard.ok, heard.text
+    response = await zoe.says('/member join "civil society"')
+    assert response.ok, response.text
     assert "participant 2" not in (await zoe.says("/member list")).text
-    heard = await zoe.says("/poll vote P-1 yes")
-    assert heard.why is ErrorCode.NOT_ALLOWED
-    assert "opened before you joined" in flat(heard)
+    response = await zoe.says("/poll vote P-1 yes")
+    assert response.why is ErrorCode.NOT_ALLOWED
+    assert "opened before you joined" in flat(response)
     assert "A mark of your account is left" in flat(await zoe.says("/privacy"))
     assert "A keyed hash" not in flat(await ana.says("/privacy"))
     exported = await whole_export(zoe)
@@ -329,26 +343,26 @@ async def test_erasing_is_no_way_round_a_removal(world: World) -> None:
 
 
 async def founded(world: World, actor: Actor) -> Heard:
-    """Another group, which knows nothing of the first."""
+    """Create a second, unrelated group and let the actor join it."""
     assert (await world.person("dan").says('/group create "Coffee"', "#coffee")).ok
     return await actor.says('/member join "civil society"', "#coffee")
 
 
 async def test_the_same_request_twice_erases_once(world: World) -> None:
     *_, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    asked = ben.request("/privacy erase sure:yes", id="again and again")
-    assert asked.source is RequestSource.LINE
-    first = await world.sends(asked)
+    request = ben.request("/privacy erase sure:yes", id="again and again")
+    assert request.source is RequestSource.LINE
+    first = await world.sends(request)
     assert isinstance(first, Reply)
     assert first.accepted
     assert (await ben.says('/member join "civil society"')).ok
-    assert await world.sends(asked) == first
+    assert await world.sends(request) == first
     assert "Tea" in (await ben.says("/me")).text, "who came back meanwhile is not erased again"
 
 
 async def test_answers_are_private_wherever_they_are_asked_for(world: World) -> None:
     _, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     for line in ("/privacy", "/privacy export", "/privacy erase"):
-        for heard in (await ben.says(line), await ben.whispers(line), await ben.says(line, "#elsewhere")):
-            assert heard.ok == (line != "/privacy erase"), heard.text
-            assert heard.posts == [], line
+        for response in (await ben.says(line), await ben.whispers(line), await ben.says(line, "#elsewhere")):
+            assert response.ok == (line != "/privacy erase"), response.text
+            assert response.posts == [], line

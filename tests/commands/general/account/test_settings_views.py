@@ -1,4 +1,4 @@
-"""The settings of a person, and their window."""
+"""Views of the personal settings page and form."""
 
 from __future__ import annotations
 
@@ -25,5 +25,5 @@ async def test_the_window_is_filled_in_and_saved(world: World) -> None:
     filled = {"Once a day": "=Once a day", "9:00": "=9:00", "English; French": menu_of_languages()}
     as_in_book("settings-window", form, change=filled)
     assert [field.value for field in form.fields] == ["daily", "9", "saturday | sunday", "en", "UTC"]
-    heard = await ana.fills(form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi")
-    assert heard.text == "Saved: once a week, 8:00, quiet days: Friday, Nairobi."
+    response = await ana.fills(form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi")
+    assert response.text == "Saved: once a week, 8:00, quiet days: Friday, Nairobi."

@@ -1,4 +1,4 @@
-"""The record: what happened, told to those who sit in the group, and checked."""
+"""Showing and verifying the audit log."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ async def test_a_record_that_somebody_rewrote_is_found_out(world: World) -> None
     await ana.says("/group set about:green")
     assert "fit together" in (await ana.says("/record verify")).text
 
-    await _spoil(world, "UPDATE entry SET body = replace(body, 'group.set', 'group.sat') WHERE seq = 3")
+    await _spoil(world, "UPDATE audit_entry SET body = replace(body, 'group.set', 'group.sat') WHERE seq = 3")
 
     assert "Somebody changed the record. Entry 3" in (await ana.says("/record verify")).text
 
@@ -67,8 +67,8 @@ async def test_entries_cut_off_at_the_end_are_missed(world: World) -> None:
     await ana.says('/group create "Tea"')
     await ana.says("/group set public:yes")
 
-    await _spoil(world, "DELETE FROM opening WHERE seq = 3")
-    await _spoil(world, "DELETE FROM entry WHERE seq = 3")
+    await _spoil(world, "DELETE FROM personal_value WHERE seq = 3")
+    await _spoil(world, "DELETE FROM audit_entry WHERE seq = 3")
 
     assert "Somebody changed the record. Entry 3" in (await ana.says("/record verify")).text
 
@@ -78,20 +78,20 @@ async def test_a_personal_value_that_does_not_fit_its_entry_is_found_out(world: 
     await ana.says('/group create "Tea"')
     await ben.says('/member join civil affiliation:"Tea House"')
 
-    await _spoil(world, "UPDATE opening SET value = 'Coffee House' WHERE value = 'Tea House'")
+    await _spoil(world, "UPDATE personal_value SET value = 'Coffee House' WHERE value = 'Tea House'")
     assert "The text of entry 3 was changed" in (await ana.says("/record verify")).text
 
-    await _spoil(world, "DELETE FROM opening WHERE value = 'Coffee House'")
+    await _spoil(world, "DELETE FROM personal_value WHERE value = 'Coffee House'")
     assert "fit together" in (await ana.says("/record verify")).text, "erasing is allowed"
 
 
 def _numbers(text: str) -> list[int]:
-    """The numbers of the entries in an answer."""
+    """Return the numbers of the audit entries in a reply."""
     return [int(line.split()[0]) for line in text.splitlines() if line[:1].isdigit()]
 
 
 async def _spoil(world: World, statement: str) -> None:
-    """Somebody with the database in their hands."""
+    """Run a statement directly on the database, as an attacker with access could."""
     connection = Database(world.url).connect(writes=True)
     connection.execute(statement)
     connection.commit()

@@ -1,4 +1,4 @@
-"""The record and My data, as the surface book has them."""
+"""Views of the audit log and the privacy page."""
 
 from __future__ import annotations
 

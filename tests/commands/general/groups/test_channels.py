@@ -1,4 +1,4 @@
-"""A group may have several channels: polls and results appear in each of them."""
+"""Groups with several channels, and failures to deliver to a channel."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.support.harness import World, text_of
 
 
 class Closed(RecordingGateway):
-    """A platform on which nothing can be posted in the channel `annex`."""
+    """A gateway that cannot post in the channel `annex`."""
 
     hindrance: DeliveryFailure | None = None
     mended = False
@@ -55,12 +55,12 @@ async def test_a_new_channel_shows_the_polls_that_are_open(world: World) -> None
 async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: World) -> None:
     ana = world.person("ana")
     await ana.says('/group create "Tea" zone:Nairobi')
-    begun = await ana.says('/group create "Coffee"', "#annex")
-    assert "Time zone: UTC" in begun.text
+    created = await ana.says('/group create "Coffee"', "#annex")
+    assert "Time zone: UTC" in created.text
 
 
 @pytest.mark.parametrize(
-    ("hindrance", "words", "can_help"),
+    ("failure", "expected", "can_retry"),
     [
         (None, "I cannot post in #annex: not in the channel.", True),
         (DeliveryFailure.SHUT_OUT, "I may not write in #annex. Allow Convenor to send messages there", True),
@@ -80,31 +80,31 @@ async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: Wo
 )
 @pytest.mark.logs_errors("message_failed")
 async def test_what_cannot_be_posted_is_told_to_the_coordinator(
-    world: World, hindrance: DeliveryFailure | None, words: str, can_help: bool
+    world: World, failure: DeliveryFailure | None, expected: str, can_retry: bool
 ) -> None:
-    closed = world.stage.recorder = Closed()
-    closed.hindrance = hindrance
+    gateway = world.stage.recorder = Closed()
+    gateway.hindrance = failure
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea"')
     await ben.says("/join civil")
     await ana.says("/group home add group:Tea", "#annex")
 
-    told = (await ana.says("/inbox")).text
-    assert words in told
-    assert ("Remove this channel" in told) is (hindrance in LOST)
+    inbox = (await ana.says("/inbox")).text
+    assert expected in inbox
+    assert ("Remove this channel" in inbox) is (failure in LOST)
     assert "annex" not in (await ben.says("/inbox")).text
     assert (await ben.says("/group resend")).why is ErrorCode.NOT_ALLOWED
-    assert ("Post again" in told) is can_help
-    if not can_help:
-        assert words in (await ana.says("/group resend")).text
-        closed.mended = True
-        assert bool((await world.passes(hours=1)).posts) is ("comes by itself" in words)
+    assert ("Post again" in inbox) is can_retry
+    if not can_retry:
+        assert expected in (await ana.says("/group resend")).text
+        gateway.mended = True
+        assert bool((await world.passes(hours=1)).posts) is ("comes by itself" in expected)
         return
     assert (await ana.presses("Post again")).text == "I try to post 1 message again."
-    assert words in (await ana.says("/inbox")).text, "still closed"
+    assert expected in (await ana.says("/inbox")).text, "still closed"
 
-    closed.mended = True
+    gateway.mended = True
     again = await ana.presses("Post again")
     assert "Tea decides here" in again.post("#annex")
     assert "annex" not in (await ana.says("/inbox")).text
@@ -116,10 +116,10 @@ async def test_what_nobody_mends_is_forgotten_in_the_end(world: World) -> None:
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"')
     await ana.says("/group home add group:Tea", "#annex")
-    for days, told in ((59, True), (2, False)):
+    for days, is_reported in ((59, True), (2, False)):
         await world.passes(days=days)
         await StoredJobs(world.app.store).purge_expired(world.now)
-        assert ("I cannot post" in (await ana.says("/inbox")).text) is told
+        assert ("I cannot post" in (await ana.says("/inbox")).text) is is_reported
 
 
 async def test_a_channel_is_removed_from_elsewhere_and_the_last_one_stays(world: World) -> None:
@@ -151,8 +151,8 @@ async def test_a_channel_removed_by_mistake_comes_back(world: World) -> None:
 
 
 async def test_a_channel_that_is_gone_is_removed_by_a_button(world: World) -> None:
-    closed = world.stage.recorder = Closed()
-    closed.hindrance = DeliveryFailure.NO_CHANNEL
+    gateway = world.stage.recorder = Closed()
+    gateway.hindrance = DeliveryFailure.NO_CHANNEL
     await world.restarts()
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"', "#annex")
@@ -168,45 +168,45 @@ async def test_a_forum_or_a_channel_closed_to_us(world: World) -> None:
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"')
     for line in ('/group create "Coffee"', "/group home add group:Tea"):
-        asked = ana.request(line, "#forum")
-        answer = await world.sends(replace(asked, known=replace(asked.known, takes_no_messages=True)))
-        assert "A forum takes no messages of its own." in text_of(answer)
-        asked = ana.request(line, "#closed")
-        answer = await world.sends(replace(asked, known=replace(asked.known, lacks="Send Messages")))
+        request = ana.request(line, "#forum")
+        response = await world.sends(replace(request, known=replace(request.known, takes_no_messages=True)))
+        assert "A forum takes no messages of its own." in text_of(response)
+        request = ana.request(line, "#closed")
+        response = await world.sends(replace(request, known=replace(request.known, lacks="Send Messages")))
         if line.startswith("/group create"):
-            assert "I cannot write in this channel yet. Allow me: Send Messages." in text_of(answer)
+            assert "I cannot write in this channel yet. Allow me: Send Messages." in text_of(response)
 
 
 async def test_a_workspace_that_an_organisation_takes_in_keeps_its_groups(world: World) -> None:
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea" rules:majority')
     await world.app.store.write(lambda tx: tx.take_in("console", "local", "everywhere"))
-    asked = ana.request("/join")
-    there = replace(
-        asked,
+    request = ana.request("/join")
+    moved_request = replace(
+        request,
         actor=replace(account("ana"), space="everywhere"),
-        channel=replace(asked.channel, space="everywhere"),
+        channel=replace(request.channel, space="everywhere"),
     )
-    assert "You are already a member." in text_of(await world.sends(there))
+    assert "You are already a member." in text_of(await world.sends(moved_request))
 
 
 async def test_a_card_that_could_only_be_posted_late_can_get_more_time(world: World) -> None:
-    world.stage.recorder = there = Closed()
-    there.hindrance, there.mended = DeliveryFailure.SHUT_OUT, True
+    world.stage.recorder = gateway = Closed()
+    gateway.hindrance, gateway.mended = DeliveryFailure.SHUT_OUT, True
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea"', "#annex")
     await ben.says("/join civil", "#annex")
-    there.mended = False
-    asked = await ana.says('/poll "Adopt?" closes:"in 10 hours"', "#annex")
-    assert all(post.edited for post in asked.step.posts), "only the page of the group"
+    gateway.mended = False
+    prompt = await ana.says('/poll "Adopt?" closes:"in 10 hours"', "#annex")
+    assert all(post.edited for post in prompt.step.posts), "only the page of the group"
     await world.passes(hours=7)
-    there.mended = True
-    heard = await world.passes(hours=1)
-    assert "Adopt?" in heard.post("#annex")
-    (told,) = heard.told("ana")
-    assert "Adopt? closes Tue 1 Dec, 19:00 (in 144 minutes)." in told
-    assert not heard.told("ben")
+    gateway.mended = True
+    response = await world.passes(hours=1)
+    assert "Adopt?" in response.post("#annex")
+    (message,) = response.told("ana")
+    assert "Adopt? closes Tue 1 Dec, 19:00 (in 144 minutes)." in message
+    assert not response.told("ben")
     await ana.presses("More time")
     assert isinstance(world.answer, Form)
     assert (await ana.fills(world.answer, "#annex", until="in 3 days", reason="It came late.")).ok
@@ -214,47 +214,47 @@ async def test_a_card_that_could_only_be_posted_late_can_get_more_time(world: Wo
 
 
 async def test_the_page_of_a_group_that_cannot_be_edited_is_posted_anew(world: World) -> None:
-    world.stage.recorder = there = Closed()
+    world.stage.recorder = gateway = Closed()
     await world.restarts()
     ana = world.person("ana")
     await ana.says('/group create "Tea"')
-    there.edits = False
+    gateway.edits = False
     await ana.says('/action add "Minutes"')
-    pages = [each for each in there.messages.values() if each.text.startswith("Tea\n")]
-    assert ["Minutes" in page.text for page in pages] == [True]
+    cards = [message for message in gateway.messages.values() if message.text.startswith("Tea\n")]
+    assert ["Minutes" in card.text for card in cards] == [True]
 
 
 async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: World) -> None:
-    world.stage.recorder = there = Closed()
-    there.hindrance = DeliveryFailure.SHUT_OUT
+    world.stage.recorder = gateway = Closed()
+    gateway.hindrance = DeliveryFailure.SHUT_OUT
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea"')
     await ben.says("/join civil")
     await ana.says("/group home add group:Tea", "#annex")
-    left = replace(
+    leave_request = replace(
         world.stage.callers.tells("ben"),
         channel=ana.request("").channel,
         known=PlatformInfo(sighting=MemberStatus(account("ben"), here=False)),
     )
-    await world.sends(left)
+    await world.sends(leave_request)
     assert "1 member left the channel: ben." in (await ana.whispers("/inbox")).text
 
 
 async def test_after_our_silence_the_week_leads_to_all_decisions(world: World) -> None:
-    world.stage.recorder = there = Closed()
-    there.hindrance, there.mended = DeliveryFailure.SHUT_OUT, True
+    world.stage.recorder = gateway = Closed()
+    gateway.hindrance, gateway.mended = DeliveryFailure.SHUT_OUT, True
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea" rules:majority', "#annex")
     await ben.says("/join", "#annex")
-    there.mended = False
+    gateway.mended = False
     for number in range(1, 6):
         await ana.says(f'/poll "Adopt {number}?" closes:"in 3 days"', "#annex")
-        for each in (ana, ben):
-            assert (await each.says(f"/vote P-{number} yes", "#annex")).ok
+        for actor in (ana, ben):
+            assert (await actor.says(f"/vote P-{number} yes", "#annex")).ok
     await world.passes(days=7)
-    there.mended = True
+    gateway.mended = True
     posts = [post.text for post in (await world.passes(hours=2)).step.posts if post.channel == "#annex"]
     assert sum(post.count("Passed:") for post in posts) == 5
     listed = (await ana.presses("Decisions")).text

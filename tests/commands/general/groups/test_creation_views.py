@@ -1,4 +1,4 @@
-"""From nothing to a group: two windows at most, the join card, and what the founder reads."""
+"""Views of group creation: the setup forms, the confirmation and the join card."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ CHANNEL = "#wsis-follow-up"
 
 async def test_two_windows_lead_to_a_group_whose_stakeholder_groups_have_a_say(world: World) -> None:
     (ana,) = world.people("Ana")
-    world.stage.callers.zone = "UTC"  # As Slack tells it. Elsewhere the window asks for a city.
+    # Slack reports the time zone. On other platforms the form asks for a city.
+    world.stage.callers.zone = "UTC"
     first = await ana.opens("/manage", CHANNEL)
     as_in_book("setup-window", first)
     assert first.fields[0].value == "Wsis follow up"
@@ -19,8 +20,8 @@ async def test_two_windows_lead_to_a_group_whose_stakeholder_groups_have_a_say(w
     second = world.answer
     assert isinstance(second, Form)
     as_in_book("setup-seats", second)
-    given = {"stakeholders": "government | civil society | youth", "stakeholders others": "Press, Islands"}
-    assert (await ana.fills(second, CHANNEL, **given)).ok
+    values = {"stakeholders": "government | civil society | youth", "stakeholders others": "Press, Islands"}
+    assert (await ana.fills(second, CHANNEL, **values)).ok
     as_in_book("setup-done", world.answer, group="WSIS Follow-up", change={"Nairobi": "UTC"})
     as_in_book(
         "join-card-seats",
@@ -32,7 +33,7 @@ async def test_two_windows_lead_to_a_group_whose_stakeholder_groups_have_a_say(w
 
 async def test_by_simple_majority_one_window_is_enough(world: World) -> None:
     (ana,) = world.people("Ana")
-    window = await ana.opens("/manage")
-    assert (await ana.fills(window, name="Tea", rules="majority")).ok
+    form = await ana.opens("/manage")
+    assert (await ana.fills(form, name="Tea", rules="majority")).ok
     as_in_book("join-card", world.card("decides here"), group="Tea")
     assert world.card("decides here").push is not None

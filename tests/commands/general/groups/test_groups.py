@@ -1,4 +1,4 @@
-"""Groups: starting one, its settings, its end, and what administrators may do."""
+"""Creating, configuring and closing groups, and the powers of workspace administrators."""
 
 from __future__ import annotations
 
@@ -20,31 +20,31 @@ USUAL = ["government", "private sector", "civil society", "technical community"]
 
 async def stakeholders(world: World) -> list[str]:
     return await world.reads(
-        lambda tx: [each.name for each in groups.list_open_stakeholders(tx, group_here(tx))]
+        lambda tx: [stakeholder.name for stakeholder in groups.list_open_stakeholders(tx, group_here(tx))]
     )
 
 
 async def says_as(actor: Actor, line: str, channel: str = "#main", **known: object) -> Heard:
-    """With other facts that the platform vouches for."""
-    asked = actor.request(line, channel)
-    facts: PlatformInfo = replace(asked.known, **known)  # type: ignore[arg-type]
-    return Heard(await actor.world.stage.asks(actor.name, replace(asked, known=facts)))
+    """Send a command with some of the platform's facts about the caller overridden."""
+    request = actor.request(line, channel)
+    platform_info: PlatformInfo = replace(request.known, **known)  # type: ignore[arg-type]
+    return Heard(await actor.world.stage.asks(actor.name, replace(request, known=platform_info)))
 
 
-# Starting
+# Creating
 
 
 async def test_a_typed_line_starts_a_group_with_the_usual_stakeholder_groups(world: World) -> None:
     ana = world.person("ana")
-    begun = await ana.says('/group create "Internet Access WG" zone:Nairobi')
-    assert begun.ok
-    assert "Internet Access WG is ready." in begun.text
-    assert "Time zone: Nairobi. Language: English." in begun.text
-    assert "Internet Access WG decides here" in begun.post()
+    created = await ana.says('/group create "Internet Access WG" zone:Nairobi')
+    assert created.ok
+    assert "Internet Access WG is ready." in created.text
+    assert "Time zone: Nairobi. Language: English." in created.text
+    assert "Internet Access WG decides here" in created.post()
     assert await stakeholders(world) == USUAL
     assert "1 member decides by simple majority." in (await world.person("ben").says("/group show")).text
-    record = (await ana.says("/record show")).text
-    assert "Group started: ana" in record
+    audit_log = (await ana.says("/record show")).text
+    assert "Group started: ana" in audit_log
 
 
 async def test_the_rules_say_whether_there_are_stakeholder_groups(world: World) -> None:
@@ -59,23 +59,23 @@ async def test_the_rules_say_whether_there_are_stakeholder_groups(world: World) 
 
 async def test_language_and_time_zone_come_from_the_founders_profile(world: World) -> None:
     ana = world.person("ana")
-    begun = await says_as(ana, '/group create "Accès"', zone="Africa/Dakar", locale="fr-FR")
-    assert "Dakar" in begun.text
-    assert "français" in begun.text
+    created = await says_as(ana, '/group create "Accès"', timezone="Africa/Dakar", locale="fr-FR")
+    assert "Dakar" in created.text
+    assert "français" in created.text
     assert "société civile" in await stakeholders(world)
     assert (await world.person("ben").says("/member join societe")).ok
 
 
 async def test_where_the_platform_tells_no_time_zone_the_window_asks_for_the_city(world: World) -> None:
     ana = world.person("ana")
-    asked = ana.request("/manage")
-    window = await world.sends(replace(asked, known=replace(asked.known, zone="")))
-    assert [field.name for field in window.fields] == ["name", "rules", "zone", "turnout"]  # type: ignore[union-attr]
+    request = ana.request("/manage")
+    form = await world.sends(replace(request, known=replace(request.known, zone="")))
+    assert [field.name for field in form.fields] == ["name", "rules", "zone", "turnout"]  # type: ignore[union-attr]
 
 
 async def test_a_group_that_cannot_be_is_not_begun(world: World) -> None:
     ana = world.person("ana")
-    for line, why, says in [
+    for line, code, expected in [
         ("/group create", ErrorCode.INCOMPLETE, "Set up this channel"),
         (f"/group create {'x' * 81}", ErrorCode.MALFORMED, "80"),
         ('/group create "\u0301"', ErrorCode.MALFORMED, "letters or numbers"),
@@ -85,9 +85,9 @@ async def test_a_group_that_cannot_be_is_not_begun(world: World) -> None:
         ('/group create "Tea" stakeholders:"a | A"', ErrorCode.MALFORMED, "twice"),
         ('/group create "Tea\x07"', ErrorCode.MALFORMED, "control characters"),
     ]:
-        refused = await ana.says(line)
-        assert refused.why is why, line
-        assert says in refused.text
+        rejected = await ana.says(line)
+        assert rejected.why is code, line
+        assert expected in rejected.text
         assert (await ana.says("/group show")).why is ErrorCode.NOT_FOUND
 
 
@@ -102,10 +102,10 @@ async def test_one_channel_has_one_group_and_one_name_means_one(world: World) ->
 async def test_who_cannot_manage_the_channel_starts_no_group(world: World) -> None:
     ben = world.person("ben")
     for line in ('/group create "Tea"', "/manage"):
-        refused = await says_as(ben, line, may_start=False)
-        assert refused.why is ErrorCode.NOT_ALLOWED
-        assert "Only people who can manage this channel" in refused.text
-    assert "Start a group" not in (await says_as(ben, "/group show", may_start=False)).text
+        rejected = await says_as(ben, line, can_create_group=False)
+        assert rejected.why is ErrorCode.NOT_ALLOWED
+        assert "Only people who can manage this channel" in rejected.text
+    assert "Start a group" not in (await says_as(ben, "/group show", can_create_group=False)).text
 
 
 async def test_undo_closes_it_until_somebody_has_joined(world: World) -> None:
@@ -116,17 +116,17 @@ async def test_undo_closes_it_until_somebody_has_joined(world: World) -> None:
     await ben.says("/join government")
     late = await ana.presses("Undo")
     assert late.text.startswith("Too late to undo this.")
-    asked = await ana.presses("Close group")
-    assert asked.why is ErrorCode.INCOMPLETE, "it asks first"
+    response = await ana.presses("Close group")
+    assert response.why is ErrorCode.INCOMPLETE, "it asks first"
 
 
-# Administrators of the server or workspace
+# Workspace administrators
 
 
 async def test_an_administrator_frees_a_channel_in_the_open(world: World) -> None:
     ana, boss = await tea(world), world.person("boss")
     assert (await boss.says("/group home remove")).why is ErrorCode.NOT_ALLOWED
-    freed = await says_as(boss, "/group home remove", administrator=True)
+    freed = await says_as(boss, "/group home remove", is_admin=True)
     assert freed.ok
     assert freed.post() == "Tea WG no longer meets here. boss, an administrator, freed this channel."
     assert (await boss.says('/group create "Coffee"')).ok
@@ -140,24 +140,24 @@ async def test_an_administrator_appoints_a_coordinator_in_the_open_and_nothing_e
     ana = await tea(world)
     ben, boss = world.people("ben", "boss")
     await ben.says("/join government")
-    menu = await says_as(boss, "/manage", administrator=True)
+    menu = await says_as(boss, "/manage", is_admin=True)
     assert menu.text.split()[:3] == ["Manage", "Tea", "WG"]
     assert "[1] People  [2] Channels" in menu.text
-    refused = await says_as(boss, "/member role @ben facilitator", administrator=True)
-    assert refused.why is ErrorCode.NOT_ALLOWED
+    rejected = await says_as(boss, "/member role @ben facilitator", is_admin=True)
+    assert rejected.why is ErrorCode.NOT_ALLOWED
     for line in (
         '/member remove @ben "x"',
         "/group set name:Mine",
         "/group home add",
         "/group close sure:yes",
     ):
-        assert not (await says_as(boss, line, administrator=True)).ok, line
+        assert not (await says_as(boss, line, is_admin=True)).ok, line
     assert (
         "only if none is left"
-        in (await says_as(boss, "/member role @ben coordinator", administrator=True)).text
+        in (await says_as(boss, "/member role @ben coordinator", is_admin=True)).text
     )
     await ana.leaves()
-    appointed = await says_as(boss, "/member role @ben coordinator", administrator=True)
+    appointed = await says_as(boss, "/member role @ben coordinator", is_admin=True)
     assert appointed.post() == "ben coordinates Tea WG now. boss, an administrator, decided this."
     assert (await ben.says("/group set name:Ours")).ok
 
@@ -171,7 +171,7 @@ async def test_an_administrator_appoints_a_coordinator_in_the_open_and_nothing_e
 )
 async def test_undo_restores_the_old_value_of_a_setting(world: World, setting: str) -> None:
     def read_settings(tx: UnitOfWork) -> dict[str, object]:
-        return groups.get_row(tx, 1).model_dump(exclude={"seq", "hash", "last_at"})
+        return groups.get_row(tx, 1).model_dump(exclude={"audit_seq", "audit_hash", "last_entry_at"})
 
     ana = await tea(world)
     await ana.says("/group set about:Leaves")
@@ -188,8 +188,8 @@ async def test_settings_are_changed_and_taken_back(world: World) -> None:
     assert changed.text.startswith("Saved: Time zone: Paris\nJoining: a coordinator lets people in")
     assert (await ana.presses("Undo")).ok
     assert "Time zone: UTC" in (await ana.says("/group set")).text
-    refused = await ana.says("/group set name:Coffee zone:nowhere")
-    assert refused.why is ErrorCode.MALFORMED
+    rejected = await ana.says("/group set name:Coffee zone:nowhere")
+    assert rejected.why is ErrorCode.MALFORMED
     assert "Tea WG" in (await ana.says("/group show")).text, "all or nothing"
     unclear = await ana.says("/group set name Coffee zone Paris")
     assert unclear.why is ErrorCode.INCOMPLETE
@@ -199,13 +199,13 @@ async def test_stakeholder_groups_are_replaced_renamed_and_never_lost(world: Wor
     ana = await tea(world)
     ben = world.person("ben")
     await ben.says("/join government")
-    refused = await ana.says('/group set stakeholders:"users | vendors"')
-    assert refused.why is ErrorCode.MALFORMED
-    assert "1 person" in refused.text
+    rejected = await ana.says('/group set stakeholders:"users | vendors"')
+    assert rejected.why is ErrorCode.MALFORMED
+    assert "1 person" in rejected.text
     assert (await ana.says('/group set stakeholders:"government > states | users"')).ok
     assert "represent: states" in (await ben.says("/member show")).text
     assert (await world.person("cleo").says("/join private sector")).why is ErrorCode.NOT_FOUND
-    # What was used once comes back with its name.
+    # A stakeholder group that was removed can be added again.
     assert (await ana.says('/group set stakeholders:"states | users | private sector"')).ok
     assert (await world.person("cleo").says("/join private sector")).ok
 
@@ -217,10 +217,10 @@ async def test_a_group_can_do_without_stakeholder_groups(world: World) -> None:
     assert (await ana.says('/group set stakeholders:"users | vendors"')).ok
     await ana.says("/group set")
     await ana.presses("Change settings")
-    window = world.answer
-    assert isinstance(window, Form)
-    filled = {field.name: field.value for field in window.fields}
-    assert (await ana.fills(window, **{**filled, "stakeholders": ""})).ok
+    form = world.answer
+    assert isinstance(form, Form)
+    filled = {field.name: field.value for field in form.fields}
+    assert (await ana.fills(form, **{**filled, "stakeholders": ""})).ok
     assert await stakeholders(world) == []
 
 
@@ -228,8 +228,8 @@ async def test_a_public_page_is_announced_two_days_before(world: World) -> None:
     ana = await tea(world)
     await ana.says("/group set")
     assert (await ana.presses("Public page")).why is ErrorCode.INCOMPLETE
-    window = world.answer
-    published = await ana.fills(window, address="tea")  # type: ignore[arg-type]
+    form = world.answer
+    published = await ana.fills(form, address="tea")  # type: ignore[arg-type]
     assert published.text.startswith("Saved: Public page: tea, from Thu 3 Dec")
     assert "From Thu 3 Dec, everybody on the web can read" in published.post()
     assert "leaves, from Thu 3 Dec" in (await ana.says("/group set address:leaves")).text
@@ -243,14 +243,14 @@ async def test_a_public_page_is_announced_two_days_before(world: World) -> None:
     assert "From Thu 3 Dec, everybody on the web can read" in "".join(new.posts)
 
 
-# The end
+# Closing
 
 
 async def test_closing_asks_first_and_is_for_good(world: World) -> None:
     ana = await tea(world)
-    asked = await ana.says('/group close "We are done."')
-    assert asked.why is ErrorCode.INCOMPLETE
-    assert "This cannot be undone." in asked.text
+    response = await ana.says('/group close "We are done."')
+    assert response.why is ErrorCode.INCOMPLETE
+    assert "This cannot be undone." in response.text
     closed = await ana.says('/group close "We are done." sure:yes')
     assert closed.post() == "Tea WG is closed. Its record can still be read.\nWe are done."
     assert "Set up this channel" in (await world.person("zoe").says("/manage")).text
@@ -274,9 +274,9 @@ async def test_a_group_with_an_open_poll_does_not_close(world: World) -> None:
     ana = await tea(world)
     await ana.says('/poll open "More tea?"')
     for line in ('/group close "over"', "/group close reason:over sure:yes"):
-        refused = await ana.says(line)
-        assert refused.why is ErrorCode.CONFLICT, "nobody is asked first what would be refused"
-        assert "P-1" in refused.text
+        rejected = await ana.says(line)
+        assert rejected.why is ErrorCode.CONFLICT, "nobody is asked first what would be refused"
+        assert "P-1" in rejected.text
     assert (await ana.says('/poll withdraw P-1 "Enough tea."')).ok
     assert (await ana.says("/group close reason:over sure:yes")).ok
 
@@ -288,30 +288,30 @@ async def test_only_a_coordinator_manages_a_group(world: World, line: str) -> No
     await tea(world)
     ben, cleo = world.people("ben", "cleo")
     await ben.says("/join government")
-    refused = await ben.says(line)
-    assert refused.why is ErrorCode.NOT_ALLOWED
-    assert refused.text == "Only a coordinator can do this: ana."
+    rejected = await ben.says(line)
+    assert rejected.why is ErrorCode.NOT_ALLOWED
+    assert rejected.text == "Only a coordinator can do this: ana."
     assert (await cleo.says(line)).why is ErrorCode.NOT_ALLOWED
 
 
-# Which group?
+# Choosing the group
 
 
 async def test_a_window_asks_in_private_for_which_of_ones_groups_it_is(world: World) -> None:
     ana, ben = world.people("ana", "ben")
     assert (await ana.says('/group create "Tea"')).ok
     assert (await ana.says('/group create "Coffee"', "#coffee")).ok
-    asked = await ana.opens("/poll open", "dm")
-    (field,) = asked.fields
+    form = await ana.opens("/poll open", "dm")
+    (field,) = form.fields
     assert [choice.value for choice in field.choices] == ["Coffee", "Tea"]
-    assert (await ana.fills(asked, "dm", group="Coffee")).why is ErrorCode.INCOMPLETE
+    assert (await ana.fills(form, "dm", group="Coffee")).why is ErrorCode.INCOMPLETE
     opened = await ana.fills(await ana.opens("/poll open group:Coffee", "dm"), "dm", question="Black?")
     assert opened.ok, opened.text
     assert "Black?" in opened.post("#coffee")
     assert (
         await ben.whispers("/poll open")
     ).text == "You are in no group yet. Type this in the channel of a group."
-    # In a channel without a group the line was typed in the wrong place.
+    # A channel without a group does not offer a choice of groups.
     assert "No group meets in this channel." in (await ana.says("/poll open", "#other")).text
 
 
@@ -334,9 +334,9 @@ async def test_public_groups_are_listed_page_by_page(world: World) -> None:
     assert "Next page" not in last
 
     pages = Pages(world.app.engine, "https://forum.example.org")
-    one, two, wrong = [
+    first_page, second_page, invalid_page = [
         (await pages.answer(HttpRequest("GET", "/", query, {}, b""))).body.decode()
         for query in ({}, {"page": "2"}, {"page": "x"})
     ]
-    assert 'href="/?page=2"' in one
-    assert ["Tea21" in one, "Tea21" in two, "Tea21" in wrong] == [False, True, False]
+    assert 'href="/?page=2"' in first_page
+    assert ["Tea21" in first_page, "Tea21" in second_page, "Tea21" in invalid_page] == [False, True, False]

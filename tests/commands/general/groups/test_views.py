@@ -1,4 +1,4 @@
-"""Behind `/manage`, page by page, and one's own membership."""
+"""Views of the `/manage` pages and of a member's own membership."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
 
 
 def read(world: World) -> list[str]:
-    """What the last person was answered, the way of the book."""
+    """Return the last reply in the notation of the expected views."""
     assert isinstance(world.answer, Reply)
     return written(world.answer)
 
@@ -81,16 +81,16 @@ async def test_settings(world: World) -> None:
     await ana.says("/manage reminders")
     as_in_book("group-settings", world.answer)
     assert not (await ana.presses("Change settings")).ok
-    window = world.answer
-    assert isinstance(window, Form)
+    form = world.answer
+    assert isinstance(form, Form)
     as_in_book(
         "group-settings-window",
-        window,
+        form,
         change={"English; French": menu_of_languages()},
     )
-    assert [field.value for field in window.fields][:3] == ["Tea", "en", "Nairobi"]
-    given = {field.name: field.value for field in window.fields}
-    assert (await ana.fills(window, **given | {"name": "Tea WG"})).ok
+    assert [field.value for field in form.fields][:3] == ["Tea", "en", "Nairobi"]
+    values = {field.name: field.value for field in form.fields}
+    assert (await ana.fills(form, **values | {"name": "Tea WG"})).ok
     assert isinstance(world.answer, Reply)
     assert written(world.answer) == ["**Saved:** Name: Tea WG", "[Undo]"]
 

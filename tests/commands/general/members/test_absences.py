@@ -1,4 +1,4 @@
-"""Saying when one is away, and taking it back."""
+"""Declaring and withdrawing absences."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ async def test_absences_are_noted_united_and_taken_back(world: World) -> None:
     _, ben = await two(world)
     assert (await ben.says("/away friday")).text.startswith("You are away until Fri 4 Dec.")
     assert "You are here." in (await ben.presses("Undo")).text
-    noted = await ben.says("/away since:monday until:friday")
-    assert noted.text.startswith("You are away from Mon 7 Dec until Fri 11 Dec.")
+    recorded = await ben.says("/away since:monday until:friday")
+    assert recorded.text.startswith("You are away from Mon 7 Dec until Fri 11 Dec.")
     longer = await ben.says("/away 2026-12-10 2026-12-20")
     assert longer.text.startswith("You are away from Mon 7 Dec until Sun 20 Dec.")
     assert (await ben.says("/away 2026-12-09 2026-12-10")).why is ErrorCode.CONFLICT, "that is known already"
@@ -40,7 +40,7 @@ async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "said"),
+    ("text", "expected"),
     [
         ("10-20 dec", "from Thu 10 Dec until Sun 20 Dec"),
         ("dec 10 to 20", "from Thu 10 Dec until Sun 20 Dec"),
@@ -72,13 +72,13 @@ async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
         ("25 november - 3 december", "until Thu 3 Dec"),
     ],
 )
-async def test_first_and_last_day_in_one_phrase(world: World, typed: str, said: str) -> None:
+async def test_first_and_last_day_in_one_phrase(world: World, text: str, expected: str) -> None:
     _, ben = await two(world)
-    assert (await ben.says(f"/away {typed}")).text.startswith(f"You are away {said}.")
+    assert (await ben.says(f"/away {text}")).text.startswith(f"You are away {expected}.")
 
 
 @pytest.mark.parametrize(
-    "typed",
+    "text",
     [
         "20 dec to 10 dec",
         "tomorrow and friday",
@@ -88,9 +88,9 @@ async def test_first_and_last_day_in_one_phrase(world: World, typed: str, said: 
         "until 25 november",
     ],
 )
-async def test_days_that_may_mean_others_are_asked_about(world: World, typed: str) -> None:
+async def test_days_that_may_mean_others_are_asked_about(world: World, text: str) -> None:
     _, ben = await two(world)
-    assert (await ben.says(f"/away {typed}")).why is ErrorCode.MALFORMED
+    assert (await ben.says(f"/away {text}")).why is ErrorCode.MALFORMED
 
 
 @pytest.mark.parametrize("again", ["until 9 december", "7-9 dec", "from monday until 9 december"])
@@ -139,7 +139,7 @@ async def test_a_coordinator_notes_the_absence_of_another(world: World) -> None:
 
 async def test_an_absence_that_cannot_be_is_refused(world: World) -> None:
     ana = await tea(world)
-    for line, why, says in [
+    for line, code, expected in [
         ("/member away since:2026-12-10 until:2026-12-09", ErrorCode.MALFORMED, "is before"),
         ("/member away since:2026-11-01 until:2026-11-30", ErrorCode.MALFORMED, "has passed"),
         ("/member away since:today until:2028-01-01", ErrorCode.MALFORMED, "year"),
@@ -147,9 +147,9 @@ async def test_an_absence_that_cannot_be_is_refused(world: World) -> None:
         ("/member away since:today", ErrorCode.INCOMPLETE, "Last day away"),
         ("/member away until:tomorrow who:@zoe", ErrorCode.NOT_FOUND, "zoe"),
     ]:
-        refused = await ana.says(line)
-        assert refused.why is why, line
-        assert says in refused.text
+        rejected = await ana.says(line)
+        assert rejected.why is code, line
+        assert expected in rejected.text
         assert "away until" not in (await ana.says("/member list")).text
 
 
@@ -158,7 +158,7 @@ async def test_nobody_is_written_to_who_is_away(world: World) -> None:
     assert (await ben.says('/away "4 december"')).text.startswith("You are away until Fri 4 Dec.")
     await ana.says('/action "Draft the summary" @ben "10 december"')
     assert (await world.passes(days=5)).told("ben") == []
-    (message,) = (await world.passes(days=2)).told("ben")  # on Monday morning
+    (message,) = (await world.passes(days=2)).told("ben")  # Monday morning.
     assert "New for you: Draft the summary." in message
 
 
@@ -177,8 +177,8 @@ async def test_who_is_away_from_one_group_hears_of_the_others(world: World) -> N
 async def test_one_press_says_the_same_to_another_group(world: World) -> None:
     ana = await tea(world)
     await ana.says('/group create "Coffee"', "#coffee")
-    heard = await ana.says("/away friday")
-    assert heard.text == "You are away until Fri 4 Dec.\n[1] Undo  [2] Also in Coffee"
+    response = await ana.says("/away friday")
+    assert response.text == "You are away until Fri 4 Dec.\n[1] Undo  [2] Also in Coffee"
     assert (await ana.presses("Also in Coffee")).text == "You are away until Fri 4 Dec.\n[1] Undo"
     assert "away until Fri 4 Dec" in (await ana.says("/member list", "#coffee")).text
     assert (await ana.says("/back")).text == "You are here.\n[1] Undo  [2] Also in Coffee"

@@ -1,4 +1,4 @@
-"""Who comes in at once, and who waits for a coordinator. A name that somebody has opens nothing."""
+"""Join approval and the claiming of invitations. A matching name alone grants nothing."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ LISTED = "/member import Kaja Petersen, government, facilitator | Ben, civil soc
 
 
 async def test_a_crowd_waits_for_a_coordinator(world: World) -> None:
-    """Five can join in a day. Until the first poll has closed, everybody can."""
+    """The limit is five a day, and applies once the group's first poll has closed."""
     ana = await tea(world)
     people = world.people(*(f"p{number}" for number in range(16)))
     for person in people[:6]:
@@ -40,12 +40,12 @@ async def test_a_large_group_takes_more_people_in_a_day(world: World) -> None:
     ana = await chartered(world, joining=JoinPolicy.OPEN)
     await ana.says("/member import " + " | ".join(f"@m{number}, government" for number in range(27)))
     people = world.people(*(f"p{number}" for number in range(8)))
-    answers = [(await person.says("/join government")).text for person in people]
-    assert ["Welcome" in answer for answer in answers] == [True] * 7 + [False]
+    replies = [(await person.says("/join government")).text for person in people]
+    assert ["Welcome" in reply for reply in replies] == [True] * 7 + [False]
 
 
 async def test_new_members_take_no_turns(world: World) -> None:
-    """Who facilitates could decide much. A coordinator can say that they know somebody."""
+    """A facilitator has considerable power, so a coordinator must vouch for a newcomer."""
     ana, hal = await chartered(world, JoinPolicy.OPEN), world.person("hal")
     await ana.says("/join government")
     await hal.says("/join civil society")
@@ -62,8 +62,8 @@ async def test_who_was_not_let_in_does_not_ask_again_at_once(world: World) -> No
     await ana.says("/inbox")
     assert (await ana.presses("Do not let in")).text == "Not let in: ben"
     assert "Tea WG did not let you in." in (await ben.whispers("/inbox")).text
-    refused = await ben.says("/join government")
-    assert refused.text == "You were not let in to Tea WG. Please talk to ana."
+    rejected = await ben.says("/join government")
+    assert rejected.text == "You were not let in to Tea WG. Please talk to ana."
     await world.passes(days=7)
     assert "asked to let you in" in (await ben.says("/join government")).text
 
@@ -77,13 +77,12 @@ async def test_a_name_opens_no_seat(world: World, name: str) -> None:
     await ana.says('/poll "Now?"')
     assert (await kaja.says("/vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
     assert "Welcome" in (await kaja.says("/join civil society")).text
-    seats = await seats_of(world)
-    assert (seats["Kaja Petersen"].expected, seats[f"{name} 4"].role) == (True, "member")
+    members = await seats_of(world)
+    assert (members["Kaja Petersen"].expected, members[f"{name} 4"].role) == (True, "member")
     assert (await kaja.says("/poll close P-1")).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_coordinator_gives_the_seat_with_what_it_has(world: World) -> None:
-    """One person, one vote, also in the polls that are open."""
     ana, kaja = await tea(world), world.person("Kaja Petersen")
     await ana.says(LISTED)
     await ana.says('/poll "Now?"')
@@ -96,8 +95,8 @@ async def test_a_coordinator_gives_the_seat_with_what_it_has(world: World) -> No
         "On your list: Kaja Petersen, facilitator, government."
     ) in (await ana.says("/inbox")).text
     assert (await ana.presses("Give this seat")).text == "Let in: Kaja Petersen (government)"
-    seats = await seats_of(world)
-    assert {name: (seat.number, seat.role) for name, seat in seats.items()} == {
+    members = await seats_of(world)
+    assert {name: (membership.number, membership.role) for name, membership in members.items()} == {
         "ana": (1, "coordinator"),
         "Kaja Petersen": (2, "facilitator"),
         "Ben": (3, "member"),
@@ -132,9 +131,9 @@ async def test_a_stranger_who_was_first_does_not_take_a_place_on_the_list(world:
 
 async def test_everybody_is_let_in_only_after_a_question(world: World) -> None:
     ana = await chartered(world)
-    asked = await ana.says("/group set joining:everybody")
-    assert asked.why is ErrorCode.INCOMPLETE
-    assert "One person can join with several addresses." in asked.text
+    response = await ana.says("/group set joining:everybody")
+    assert response.why is ErrorCode.INCOMPLETE
+    assert "One person can join with several addresses." in response.text
     assert "Saved" in (await ana.presses("Let everybody join")).text
     assert "Welcome" in (await world.person("ben").says("/join government")).text
 
@@ -144,7 +143,10 @@ async def test_names_that_look_alike_carry_a_number(world: World) -> None:
     alike = ("Ána", "аna", "A\u200bna", "Ana (coordinator)", "Zed (coordinator)")
     for name in (*alike, "Anna"):
         assert (await world.person(name).says("/join government")).ok
-    names = [seat.name for seat in sorted((await seats_of(world)).values(), key=lambda seat: seat.number)]
+    names = [
+        membership.name
+        for membership in sorted((await seats_of(world)).values(), key=lambda membership: membership.number)
+    ]
     assert names == ["ana", *(f"{name} {number}" for number, name in enumerate(alike, 2)), "Anna"]
 
 
@@ -153,16 +155,20 @@ async def test_a_name_with_an_armenian_look_alike_letter_carries_a_number(world:
     imitation = "T\N{ARMENIAN SMALL LETTER OH}m"
     for name in ("Tom", imitation):
         assert (await world.person(name).says("/join government")).ok
-    assert {seat.name for seat in (await seats_of(world)).values()} == {"ana", "Tom", f"{imitation} 3"}
+    assert {membership.name for membership in (await seats_of(world)).values()} == {
+        "ana",
+        "Tom",
+        f"{imitation} 3",
+    }
 
 
 async def test_only_coordinators_see_who_waits(world: World) -> None:
-    """People who come by the web are shown with their address."""
+    """The list shows the email addresses of people who apply on the web."""
     ana, (ben, zoe) = await chartered(world), world.people("ben", "zoe")
     await ana.says("/member add @ben government")
     await zoe.says("/join government")
     for actor in (ben, zoe, world.person("hal")):
-        heard = await actor.says("/member confirm")
-        assert heard.why is ErrorCode.NOT_ALLOWED, heard.text
+        response = await actor.says("/member confirm")
+        assert response.why is ErrorCode.NOT_ALLOWED, response.text
     assert "zoe wants to join" in (await ana.says("/member confirm")).text
     assert (await ana.says("/member confirm", "#elsewhere")).why is ErrorCode.NOT_FOUND

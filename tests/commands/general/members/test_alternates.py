@@ -1,4 +1,4 @@
-"""Substitutes: asked, accepted, and voting where the other is away or steps aside."""
+"""Alternates: appointing them, and voting for a member who is absent or recused."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.support.snapshot import played_once
 SURE = "sure:yes"
 
 
-# Asking and answering
+# Appointing
 
 
 async def test_asked_and_accepted(world: World) -> None:
@@ -38,10 +38,10 @@ async def test_declined_and_asked_again(world: World) -> None:
     assert (await ben.says("/member alternate @eve")).ok
 
 
-@pytest.mark.parametrize("ends", ["ben", "eve"])
-async def test_either_of_them_ends_it(world: World, ends: str) -> None:
+@pytest.mark.parametrize("ended_by", ["ben", "eve"])
+async def test_either_of_them_ends_it(world: World, ended_by: str) -> None:
     _, ben, _, eve = await with_eve(world)
-    actor, other = (ben, eve) if ends == "ben" else (eve, ben)
+    actor, other = (ben, eve) if ended_by == "ben" else (eve, ben)
     ended = await actor.says(f"/member alternate @{other.name} change:end")
     assert ended.ok
     assert "Substitute: none" in (await ben.says("/member show")).text
@@ -53,7 +53,7 @@ async def test_who_cannot_stand_in(world: World) -> None:
     await with_eve(world)
     await world.person("gus").says("/member join government role:observer")
     before = await entries(world)
-    for who, line, why, says in [
+    for name, line, code, expected in [
         ("ben", "/member alternate @ben", ErrorCode.MALFORMED, "That is you"),
         ("ben", "/member alternate @ana", ErrorCode.MALFORMED, "a vote of their own"),
         ("ben", "/member alternate @dan", ErrorCode.MALFORMED, "another stakeholder group"),
@@ -67,9 +67,9 @@ async def test_who_cannot_stand_in(world: World) -> None:
         ("gus", "/member alternate @ben change:decline", ErrorCode.NOT_FOUND, "has not asked you"),
         ("zoe", "/member alternate @ben", ErrorCode.NOT_ALLOWED, "Only members can do this. "),
     ]:
-        refused = await world.person(who).says(line)
-        assert refused.why is why, line
-        assert says in refused.text
+        rejected = await world.person(name).says(line)
+        assert rejected.why is code, line
+        assert expected in rejected.text
         assert await entries(world) == before
 
 
@@ -78,18 +78,18 @@ async def test_one_person_stands_in_for_one(world: World) -> None:
     await ana.says("/member alternate @eve")
     await ben.says("/member alternate @eve")
     assert (await eve.says("/member alternate @ana change:accept")).ok
-    refused = await eve.says("/member alternate @ben change:accept")
-    assert refused.why is ErrorCode.CONFLICT
-    assert "nobody votes for two" in refused.text
+    rejected = await eve.says("/member alternate @ben change:accept")
+    assert rejected.why is ErrorCode.CONFLICT
+    assert "nobody votes for two" in rejected.text
 
 
 async def test_who_has_a_vote_by_now_cannot_accept(world: World) -> None:
     _, ben, _, eve = await with_eve(world, agreed=False)
     await ben.says("/member alternate @eve")
     await eve.says("/member join government role:member")
-    refused = await eve.says("/member alternate @ben change:accept")
-    assert refused.why is ErrorCode.CONFLICT
-    assert "Nobody votes twice" in refused.text
+    rejected = await eve.says("/member alternate @ben change:accept")
+    assert rejected.why is ErrorCode.CONFLICT
+    assert "Nobody votes twice" in rejected.text
 
 
 async def test_who_left_is_nobodys_alternate(world: World) -> None:
@@ -102,7 +102,7 @@ async def test_who_left_is_nobodys_alternate(world: World) -> None:
     assert "Substitute: gus" in (await ben.says("/member show")).text
 
 
-# Voting for them
+# Voting
 
 
 async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> None:
@@ -128,7 +128,7 @@ async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> 
 
 
 async def test_who_was_asked_after_the_opening_does_not_vote(world: World) -> None:
-    """Nobody picks who casts the vote that they give up."""
+    """Otherwise a member could choose who casts the vote that they are giving up."""
     ana, ben, _, eve = await with_eve(world, agreed=False)
     await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
     await world.passes(minutes=1)
@@ -165,7 +165,7 @@ async def test_who_is_away_for_a_part_votes_alone(world: World, line: str) -> No
 
 @played_once
 async def back_early(world: World, more: str = "") -> list[Actor]:
-    """Ben is away, so Eve votes for him in P-1."""
+    """Open P-1 while Ben is away, so that Eve votes for him."""
     actors = await with_eve(world)
     await away(actors[1])
     assert (await actors[0].says(f'/poll open "Buy tea?" closes:"in 3 days" {more}')).ok
@@ -200,7 +200,6 @@ async def test_what_the_substitute_voted_does_not_count_for_another_question(wor
 
 
 async def test_who_is_away_can_vote_all_the_same(world: World) -> None:
-    """What their substitute objected goes with their vote."""
     ana, ben, _, eve = await back_early(world, "method:consent")
     await eve.says('/poll vote P-1 object "Too dear"')
     assert "eve votes for you. You can still vote." in (await ben.says("/poll P-1")).text

@@ -1,4 +1,4 @@
-"""Terms of people who are appointed, places of stakeholder groups, and lists from other tools."""
+"""Terms of appointed members, seat limits of stakeholder groups, and imports from other tools."""
 
 from __future__ import annotations
 
@@ -18,12 +18,14 @@ MAG = {
     "civil society": (10, 6),
     "technical community": (10, 6),
 }
-"""The IGF's advisory group in 2012: the places of each stakeholder group, and how many of them change."""
+"""The IGF's advisory group in 2012: each stakeholder group's seats, and how many of them turn over."""
 
 
 def listed(year: str, first: dict[str, int]) -> str:
     people = (
-        (name, number) for name, (most, _) in MAG.items() for number in range(first[name], first[name] + most)
+        (name, number)
+        for name, (seat_count, _) in MAG.items()
+        for number in range(first[name], first[name] + seat_count)
     )
     return "\n".join(f"{name.split()[0]}{number}, {name}, member, , , {year}" for name, number in people)
 
@@ -31,8 +33,8 @@ def listed(year: str, first: dict[str, int]) -> str:
 async def test_the_advisory_group_changes_34_of_55(world: World) -> None:
     ana = await tea(world)
     await ana.says("/member role @ana coordinator vote:no")
-    places = ", ".join(f"{name} {most}" for name, (most, _) in MAG.items())
-    assert (await ana.says(f'/group set places:"{places}"')).ok
+    seat_limits = ", ".join(f"{name} {seat_count}" for name, (seat_count, _) in MAG.items())
+    assert (await ana.says(f'/group set places:"{seat_limits}"')).ok
     assert (
         "Save this list?" in (await ana.says(f"/member import {listed('2026', dict.fromkeys(MAG, 0))}")).text
     )
@@ -43,20 +45,22 @@ async def test_the_advisory_group_changes_34_of_55(world: World) -> None:
         in (await world.person("zoe").says("/join government")).text
     )
 
-    heard = await world.passes_until(datetime(2027, 1, 2, 12, tzinfo=UTC))
-    assert "55 terms ended Thu 31 Dec 2026." in "".join(heard.posts)
-    assert Counter(seat.role for seat in (await seats_of(world)).values())[Role.MEMBER] == 55, (
+    response = await world.passes_until(datetime(2027, 1, 2, 12, tzinfo=UTC))
+    assert "55 terms ended Thu 31 Dec 2026." in "".join(response.posts)
+    assert Counter(membership.role for membership in (await seats_of(world)).values())[Role.MEMBER] == 55, (
         "nobody falls out"
     )
 
     await ana.says(f"/member import {listed('2027', {name: new for name, (_, new) in MAG.items()})}")
     assert "34 terms ended" in (await ana.presses("Save")).text
     assert (await ana.presses("Let them go")).ok
-    members = [seat for seat in (await seats_of(world)).values() if seat.role is Role.MEMBER]
-    assert Counter(seat.stakeholder.lower() for seat in members) == {
-        name: most for name, (most, _) in MAG.items()
+    members = [
+        membership for membership in (await seats_of(world)).values() if membership.role is Role.MEMBER
+    ]
+    assert Counter(membership.stakeholder.lower() for membership in members) == {
+        name: seat_count for name, (seat_count, _) in MAG.items()
     }
-    assert Counter(seat.terms for seat in members) == {1: 34, 2: 21}
+    assert Counter(membership.terms for membership in members) == {1: 34, 2: 21}
 
 
 async def test_a_third_term_is_shown_and_a_corrected_date_is_none(world: World) -> None:
@@ -67,8 +71,8 @@ async def test_a_third_term_is_shown_and_a_corrected_date_is_none(world: World) 
     for until in ("2028-03-10", "2028-03-31"):
         assert (await ana.says(f"/member role @ben member until:{until}")).ok
     assert "Fri 31 Mar 2028.\nben: third term." in (await ana.says("/member show @ben")).text
-    window = await ana.opens("/member role @ben")
-    assert (await ana.fills(window, role="member", until="")).ok
+    form = await ana.opens("/member role @ben")
+    assert (await ana.fills(form, role="member", until="")).ok
     assert (await seats_of(world))["ben"].term_until is None
 
 
@@ -109,9 +113,14 @@ Id,Topic,Author,Author name,Title,Description,Created at
 
 
 def read(pasted: str, most: int) -> list[tuple[str, ...]]:
-    listed = PastedList(pasted)
-    people = (listed.people(line, lambda name: name == "Government") for _, line in listed.lines[:most])
-    return [(each.who, each.address, each.role, each.affiliation, each.stakeholder) for (each,) in people]
+    member_list = PastedList(pasted)
+    people = (
+        member_list.people(line, lambda name: name == "Government") for _, line in member_list.lines[:most]
+    )
+    return [
+        (person.who, person.address, person.role, person.affiliation, person.stakeholder)
+        for (person,) in people
+    ]
 
 
 def test_lists_of_loomio_and_openslides_are_pasted_as_they_are() -> None:
@@ -119,9 +128,9 @@ def test_lists_of_loomio_and_openslides_are_pasted_as_they_are() -> None:
         ("Kaja Petersen", "kaja@pano.example", "coordinator", "", ""),
         ("Hla, Jr.", "hla@gov.example", "member", "", ""),
     ]
-    kept = PastedList(OPENSLIDES).without_passwords()
-    assert "s3cret" not in kept
-    for pasted in (OPENSLIDES, kept):
+    redacted = PastedList(OPENSLIDES).without_passwords()
+    assert "s3cret" not in redacted
+    for pasted in (OPENSLIDES, redacted):
         assert read(pasted, 3) == [
             ("Kaja Petersen", "kaja@pano.example", "coordinator", "Pano", ""),
             ("Hla", "hla@gov.example", "member", "Ministry", "Government"),

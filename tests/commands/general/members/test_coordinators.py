@@ -1,4 +1,4 @@
-"""Members decide who coordinates. Once a group's first poll has closed, no coordinator takes another one's place."""
+"""Recall of coordinators. After the first poll has closed, no coordinator can displace another."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.support.snapshot import played_once
 
 
 async def test_one_card_and_seven_days(world: World) -> None:
-    """The IETF's recall needs 20 signatures and a committee (RFC 8713, section 7)."""
+    """For comparison, an IETF recall needs 20 signatures and a committee (RFC 8713, section 7)."""
     ana, ben, chi, dan, eve, fay = await group(world, "ben", "chi", "dan", "eve", "fay")
     await ana.says("/member role @chi coordinator")
     assert (await ana.says("/member role @chi member")).ok, "while a group forms, they correct each other"
@@ -53,15 +53,16 @@ async def test_one_card_and_seven_days(world: World) -> None:
     await vote("yes", ben, eve, fay, on="P-2")
     await world.passes(days=7)
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
-    told = [
-        (each["participant"], each["role"], each["poll"]) for each in await facts(world, "member.replaced")
+    replacements = [
+        (entry["participant"], entry["role"], entry["poll"])
+        for entry in await facts(world, "member.replaced")
     ]
-    assert told == [(3, "member", "P-2"), (2, "coordinator", "P-2")]
+    assert replacements == [(3, "member", "P-2"), (2, "coordinator", "P-2")]
 
 
 async def test_nobody_is_replaced_by_somebody_who_has_left(world: World) -> None:
     ana, ben, chi, dan = await group(world, "ben", "chi", "dan")
-    await ana.says("/group charter propose consent")  # There one objection would block it.
+    await ana.says("/group charter propose consent")  # Under consent, one objection would block it.
     await ben.says("/member replace @ana by:@dan")
     await vote("yes", ben, chi, dan, on="P-1")
     await vote("no", ana, on="P-1")
@@ -103,7 +104,7 @@ async def test_a_coordinator_who_came_by_a_role_stays_without_it(world: World) -
 
 @played_once
 async def after_first_poll(world: World) -> list[Actor]:
-    """Ana and Chi coordinate. Chi's term is about to end."""
+    """Create an established group coordinated by Ana and by Chi, whose term is about to end."""
     people = await group(world, "ben", "chi", "dan", "eve", "fay")
     await people[0].says("/member role @chi coordinator until:2027-01-31")
     await people[0].says('/poll "Tea?" closes:"in 1 hour"')
@@ -155,12 +156,12 @@ async def test_who_leaves_just_before_the_close_does_not_come_back_as_coordinato
 async def test_nobody_takes_the_only_channel_of_a_coordinator(world: World) -> None:
     ana, *_ = await after_first_poll(world)
     assert (await ana.says("/group home group:Steering", "#second")).ok
-    first = where("chi", MAIN)  # The console can only tell that somebody has left all channels.
+    first = where("chi", MAIN)  # The console can only report leaving all channels.
     await world.app.store.write(lambda tx: sync_state.note(tx, account("chi"), first, here=False))
     assert "Only the members" in (await ana.says("/group home remove", "#second")).text
 
 
-# By any order of commands
+# Random command sequences
 
 TRIES = (
     '/member remove @{other} "Coup"',
@@ -199,8 +200,8 @@ TRIES = (
 
 @pytest.mark.parametrize("seed", range(4))
 async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int) -> None:
-    """Only Ana acts. Chi came by a role, and Ben is called like somebody on the list."""
-    chance = Random(seed)
+    """Only Ana acts. Chi joined through a role, and Ben shares his name with an imported member."""
+    rng = Random(seed)
     ana, ben = (await group(world, "dan", "eve"))[0], world.person("ben")
     await ana.says("/member import Ben, , observer")
     await ana.says("/member add @ben")
@@ -209,40 +210,48 @@ async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int
     await ana.says("/member add @delegates")
     await world.person("chi").says("/member away tomorrow")
     for line in ("@ben coordinator until:2026-12-02", "@chi coordinator"):
-        heard = await ana.says(f"/member role {line}")
-        assert heard.ok, heard.text
+        response = await ana.says(f"/member role {line}")
+        assert response.ok, response.text
     await formed(world)
-    before = {seat.id: seat for seat in (await seats_of(world)).values() if seat.role is Role.COORDINATOR}
+    before = {
+        membership.id: membership
+        for membership in (await seats_of(world)).values()
+        if membership.role is Role.COORDINATOR
+    }
     del before[min(before)]
     tried = []
-    for line in chance.sample(TRIES * 3, 3 * len(TRIES)):
-        other = chance.choice([*before.values()])
+    for line in rng.sample(TRIES * 3, 3 * len(TRIES)):
+        other = rng.choice([*before.values()])
         tried.append(
             line.format(
                 other=other.name.split()[0].lower(),
                 Other=other.name,
-                anybody=chance.choice(("dan", "eve", "zoe")),
-                role=chance.choice(("delegates", "staff")),
-                lower=chance.choice(("observer", "member", "facilitator")),
-                day=chance.choice(("today", "tomorrow", "2027-02-01")),
-                past=chance.choice(("2020", "2026-12-01")),
-                poll=chance.randint(1, 3),
+                anybody=rng.choice(("dan", "eve", "zoe")),
+                role=rng.choice(("delegates", "staff")),
+                lower=rng.choice(("observer", "member", "facilitator")),
+                day=rng.choice(("today", "tomorrow", "2027-02-01")),
+                past=rng.choice(("2020", "2026-12-01")),
+                poll=rng.randint(1, 3),
             )
         )
         if line == "+":
-            await world.passes(days=chance.choice((1, 8)))
+            await world.passes(days=rng.choice((1, 8)))
         elif line == "loses":
             await world.person("chi").loses("@delegates")
-        elif "{role}" in line:  # The platform has to tell who has it.
+        elif "{role}" in line:  # The platform must supply the role's holders.
             await ana.says(tried[-1])
         else:
             await world.sends(ana.request(tried[-1]))
-        now = {seat.id: seat for seat in (await seats_of(world)).values()}
-        for was in before.values():
-            seat = now.get(was.id)
-            assert seat is not None, tried
-            assert (seat.acts_as, seat.votes, seat.person_id) == (Role.COORDINATOR, True, was.person_id), (
-                tried
-            )
-            assert seat.term_until is None or (was.term_until and seat.term_until >= was.term_until), tried
-            before[was.id] = seat
+        current = {membership.id: membership for membership in (await seats_of(world)).values()}
+        for previous in before.values():
+            membership = current.get(previous.id)
+            assert membership is not None, tried
+            assert (membership.acts_as, membership.votes, membership.person_id) == (
+                Role.COORDINATOR,
+                True,
+                previous.person_id,
+            ), tried
+            assert membership.term_until is None or (
+                previous.term_until and membership.term_until >= previous.term_until
+            ), tried
+            before[previous.id] = membership

@@ -1,4 +1,4 @@
-"""Statements of interest: made, updated, read, and what they keep a facilitator from."""
+"""Statements of interest, and the restrictions that follow from them."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ REGISTRY = Registry(FEATURES)
 @played_once
 async def a_poll(world: World, more: str = "") -> list[Actor]:
     actors = await four(world)
-    heard = await actors[0].says(f'/poll open "Buy tea from Leaf?" closes:"in 3 days" {more}')
-    assert heard.ok, heard.text
+    response = await actors[0].says(f'/poll open "Buy tea from Leaf?" closes:"in 3 days" {more}')
+    assert response.ok, response.text
     return actors
 
 
@@ -49,14 +49,14 @@ async def test_the_text_can_be_erased_and_the_record_holds(world: World) -> None
     _, ben, _cleo, _ = await four(world)
     await ben.says('/member declare "I advise Leaf Ltd."')
 
-    def look(tx: UnitOfWork) -> str:
-        return "".join(each.body for each in audit.entries(tx, 1) if each.kind == "member.declared")
+    def query(tx: UnitOfWork) -> str:
+        return "".join(entry.body for entry in audit.entries(tx, 1) if entry.kind == "member.declared")
 
-    assert "Leaf" not in await world.reads(look)
+    assert "Leaf" not in await world.reads(query)
 
 
 @pytest.mark.parametrize(
-    ("line", "why"),
+    ("line", "code"),
     [
         ("/member declare", ErrorCode.INCOMPLETE),
         (f"/member declare {'x' * 2001}", ErrorCode.MALFORMED),
@@ -64,17 +64,17 @@ async def test_the_text_can_be_erased_and_the_record_holds(world: World) -> None
         ('/member declare "P-1"', ErrorCode.MALFORMED),
     ],
 )
-async def test_what_cannot_be_declared(world: World, line: str, why: ErrorCode) -> None:
+async def test_what_cannot_be_declared(world: World, line: str, code: ErrorCode) -> None:
     _, ben, _, _ = await a_poll(world)
-    assert (await ben.says(line)).why is why
+    assert (await ben.says(line)).why is code
     assert "member.declared" not in await entries(world)
 
 
 async def test_the_poll_may_be_named_at_the_end(world: World) -> None:
-    """Else an interest in a poll would become a general one, unseen."""
+    """Otherwise an interest in one poll would silently become a general statement."""
     _, ben, _, _ = await a_poll(world)
-    window = await ben.opens('/member declare "I advise Leaf Ltd. P-1"')
-    assert "Members can read it in P-1." in (await ben.fills(window, **{"+recuse": ""})).text
+    form = await ben.opens('/member declare "I advise Leaf Ltd. P-1"')
+    assert "Members can read it in P-1." in (await ben.fills(form, **{"+recuse": ""})).text
     assert (await ben.says("/vote P-1 yes")).ok, "without the tick the vote stays"
 
 
@@ -95,7 +95,7 @@ async def test_one_window_declares_an_interest_and_gives_up_the_vote(world: Worl
     )
 
 
-# Grading
+# Scoring
 
 GRADE = '/poll "Grade the workshops" parts:"Cables | Radio" method:score'
 
@@ -105,8 +105,8 @@ async def test_who_declares_an_interest_in_a_proposal_does_not_grade_it(world: W
     await ana.says(GRADE)
     await ben.says("/vote P-1 1=3, 2=5")
     await cleo.says("/vote P-1 1=2, 2=1")
-    window = await ben.opens('/member declare "I proposed it." poll:P-1.2')
-    assert "you do not grade it" in (await ben.fills(window, **{"+recuse": ""})).text
+    form = await ben.opens('/member declare "I proposed it." poll:P-1.2')
+    assert "you do not grade it" in (await ben.fills(form, **{"+recuse": ""})).text
     assert (await ben.says('/member declare "I proposed it." poll:P-1.2 recuse:yes')).ok
     assert "You have no vote on part 2." in (await ben.says("/vote P-1 2=5")).text
     assert not (await ben.says("/vote P-1.2 5")).ok
@@ -117,8 +117,8 @@ async def test_who_declares_an_interest_in_a_proposal_does_not_grade_it(world: W
 async def test_an_empty_window_gives_no_points(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says(GRADE)
-    window = await ben.opens("/vote P-1")
-    assert not (await ben.fills(window, **{field.name: "" for field in window.fields})).ok
+    form = await ben.opens("/vote P-1")
+    assert not (await ben.fills(form, **{field.name: "" for field in form.fields})).ok
     assert "ballot.cast" not in await entries(world)
 
 
@@ -128,14 +128,14 @@ async def test_an_interest_that_was_declared_before_grading_opens_holds(world: W
     assert (await ben.says('/member declare "I proposed it." poll:P-1.2')).ok
     assert (await cleo.says('/member declare "I proposed both." poll:P-1')).ok
     await world.passes(days=1)
-    for who, line in ((ben, "/vote P-1.2 5"), (cleo, "/vote P-1 5"), (cleo, "/vote P-1.1 5")):
-        assert "you do not grade it" in (await who.says(line)).text
+    for actor, line in ((ben, "/vote P-1.2 5"), (cleo, "/vote P-1 5"), (cleo, "/vote P-1.1 5")):
+        assert "you do not grade it" in (await actor.says(line)).text
     assert (await ben.says("/vote P-1 5")).ok
     await world.passes(days=8)
     assert "2 Radio: No result" in (await ana.says("/poll P-1")).text
 
 
-# Who judges
+# Neutrality
 
 
 async def test_a_facilitator_with_an_interest_is_asked_to_hand_over(world: World) -> None:
@@ -145,11 +145,11 @@ async def test_a_facilitator_with_an_interest_is_asked_to_hand_over(world: World
     assert "Somebody else has to decide about P-1." in declared.text
     assert "You declared an interest in P-1. Hand it over" in (await ana.whispers("/me")).text
     await world.restarts()
-    form = await ana.presses("Hand over")
-    assert "who" in form.text
-    handed = await ana.says("/poll handover P-1 @ben")
-    assert handed.ok
-    assert handed.text.startswith("Handed over to ben:")
+    prompt = await ana.presses("Hand over")
+    assert "who" in prompt.text
+    reassigned = await ana.says("/poll handover P-1 @ben")
+    assert reassigned.ok
+    assert reassigned.text.startswith("Handed over to ben:")
     assert "You look after this now:" in (await world.person("ben").says("/me")).text
     assert "Hand it over" not in (await ana.whispers("/me")).text
     assert await facts(world, "poll.handed") == [{"to": 2}]
@@ -158,7 +158,7 @@ async def test_a_facilitator_with_an_interest_is_asked_to_hand_over(world: World
 
 
 async def test_a_member_who_opened_it_is_asked_too(world: World) -> None:
-    """Whoever was made facilitator, opened the poll and is a member again still looks after it."""
+    """The proposer remains responsible for a poll after losing the facilitator role."""
     ana, ben, _, _ = await four(world)
     await ana.says("/member role @ben facilitator")
     await ben.says('/poll open "Buy tea?" closes:"in 3 days"')
@@ -175,7 +175,7 @@ async def test_who_cannot_hand_over_to_whom(world: World) -> None:
     await cleo.says('/member declare "I sell tea" poll:P-1 recuse:no')
     await ana.says('/poll open "Never?"')
     await ana.says('/poll withdraw P-2 "asked too early"')
-    for who, line, why, says in [
+    for name, line, code, expected in [
         ("ben", "/poll handover P-1 @ana", ErrorCode.NOT_ALLOWED, "Only ana or a facilitator"),
         ("ana", "/poll handover P-1 @ana", ErrorCode.MALFORMED, "That is you"),
         ("ana", "/poll handover P-1 @ben", ErrorCode.MALFORMED, "not a facilitator"),
@@ -183,9 +183,9 @@ async def test_who_cannot_hand_over_to_whom(world: World) -> None:
         ("ana", "/poll handover P-1 @cleo", ErrorCode.MALFORMED, "cleo is not neutral"),
         ("ana", "/poll handover P-2 @dan", ErrorCode.CONFLICT, "cancelled"),
     ]:
-        refused = await world.person(who).says(line)
-        assert refused.why is why, line
-        assert says in refused.text
+        rejected = await world.person(name).says(line)
+        assert rejected.why is code, line
+        assert expected in rejected.text
         assert await facts(world, "poll.handed") == []
 
 
@@ -195,9 +195,9 @@ async def test_who_has_an_interest_does_not_rule_on_objections(world: World) -> 
     await ana.says("/member role @dan facilitator")
     await cleo.says('/objection raise P-1 "Too dear"')
     await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
-    refused = await ben.says('/objection rule O-1 "It is cheap"')
-    assert refused.why is ErrorCode.NOT_ALLOWED
-    assert "You declared an interest" in refused.text
+    rejected = await ben.says('/objection rule O-1 "It is cheap"')
+    assert rejected.why is ErrorCode.NOT_ALLOWED
+    assert "You declared an interest" in rejected.text
     assert (await ben.says('/objection answer O-1 "It is cheap"')).why is not ErrorCode.NOT_ALLOWED
     assert (await dan.says('/objection rule O-1 "It is cheap"')).ok
 
@@ -207,11 +207,11 @@ async def test_whoever_judges_can_ask_who_may_not(world: World) -> None:
     await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
     await cleo.says('/member declare "I sell coffee"')
 
-    def look(tx: UnitOfWork) -> list[str]:
+    def query(tx: UnitOfWork) -> list[str]:
         poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
         assert interests.declared(tx, poll.id) == [2]
-        parts = [determination.why_not_neutral(tx, poll, number) for number in (1, 2, 3)]
-        return [why.source if isinstance(why, Text) else "" for why in parts]
+        reasons = [determination.why_not_neutral(tx, poll, number) for number in (1, 2, 3)]
+        return [reason.source if isinstance(reason, Text) else "" for reason in reasons]
 
-    assert await world.reads(look) == ["You asked the question.", "You declared an interest.", ""]
+    assert await world.reads(query) == ["You asked the question.", "You declared an interest.", ""]

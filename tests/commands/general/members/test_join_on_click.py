@@ -1,4 +1,4 @@
-"""Who presses something before they have joined has done it once they have: **Join** goes on with it."""
+"""A click by a non-member is carried out as soon as they have joined."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ async def test_the_first_vote_counts_after_one_more_press(world: World) -> None:
             "Technical community"
         },
     )
-    heard = await ben.presses("Civil society")
-    assert heard.text.startswith("Welcome to Tea. You voted yes.")
+    response = await ben.presses("Civil society")
+    assert response.text.startswith("Welcome to Tea. You voted yes.")
     assert written(world.answer)[-1] == "[Leave group]"
-    assert "1 of 2 voted" in heard.post()
-    # What has to be said in a window is asked for then.
+    assert "1 of 2 voted" in response.post()
+    # A typed command is also resumed after joining.
     await cat.presses("Details", on="P-1")
     await cat.says('/object P-1 "It is late"')
     assert "Objection" in (await cat.presses("Government")).text
@@ -40,9 +40,9 @@ async def test_a_secret_vote_is_on_the_button_and_never_stored(world: World) -> 
     await world.person("cat").says("/join")
     await ana.says('/poll "Who?" options:"Fay|Gus" secret:yes')
     assert (await ben.presses("Gus", on="P-1")).text.startswith("You vote Gus. Join Tea to go on.")
-    kept = await world.reads(lambda tx: list(tx.scalars(_VOTES)))
-    assert len(kept) == 1
-    assert "#2" not in kept[0]
+    drafts = await world.reads(lambda tx: list(tx.scalars(_VOTES)))
+    assert len(drafts) == 1
+    assert "#2" not in drafts[0]
     assert "Your secret vote is counted: Gus." in (await ben.presses("Join")).text
 
 

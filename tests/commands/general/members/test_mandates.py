@@ -1,4 +1,4 @@
-"""What a vote gave, only a vote changes."""
+"""Mandates: an office that was conferred by a vote can only be changed by a vote."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ ROOT = Path(__file__).parents[4]
 
 async def test_mandates_change_only_by_vote(world: World) -> None:
     ana, ben, chi, dan, eve, fay, gus = await with_elected(world, "coordinator")
-    refusal = await refuse(gus, '/member role @gus coordinator until:"31 december 2035"')
-    assert refusal.startswith("You were elected until Sun 31 Dec 2028. Only a vote can change that.")
+    error_text = await refuse(gus, '/member role @gus coordinator until:"31 december 2035"')
+    assert error_text.startswith("You were elected until Sun 31 Dec 2028. Only a vote can change that.")
     await accept(eve, "/member replace @ana by:@fay")
     assert "Ask members" in await refuse(ana, "/member role @dan coordinator")
     await refuse(ana, '/member remove @eve "Troublemaker"')
@@ -56,8 +56,8 @@ async def test_no_command_changes_an_elected_person(world: World, role: str) -> 
         '/member remove @gus @ben "Coup" sure:yes',
         "/member link who:@gus",
     ):
-        refusal = await refuse(ana, line)
-        assert "Ask members" in refusal or "link" in line, line
+        error_text = await refuse(ana, line)
+        assert "Ask members" in error_text or "link" in line, line
     await ana.says('/member import "@gus, , member, , , 2035" send:yes skip:yes')
     await ana.says("/election release")
     assert await list_positions(world) == before
@@ -301,7 +301,7 @@ async def test_the_last_coordinator_proposes_a_successor_first(world: World) -> 
     assert await list_holders(world) == {"ben"}
 
 
-# What everybody sees
+# Transparency
 
 
 async def test_every_change_of_an_office_is_a_line_in_the_channel(world: World) -> None:
@@ -332,7 +332,7 @@ async def test_an_import_announces_its_appointments_in_one_message(world: World)
     ana, *_ = await established(world)
     people = " | ".join(f"@p{number}, , facilitator" for number in range(12))
     (post,) = (
-        each for each in (await accept(ana, f'/member import "{people}"')).posts if "appointed" in each
+        text for text in (await accept(ana, f'/member import "{people}"')).posts if "appointed" in text
     )
     assert post.count("appointed") == 10
     assert "2 more changes of office" in post
@@ -368,14 +368,14 @@ async def test_removing_several_people_asks_first_and_can_be_undone(world: World
     assert set(await seats_of(world)) == everybody
 
 
-# One writer
+# Only one module writes offices
 
-OFFICE_COLUMNS = {"role", "votes", "term_until", "terms", "mandate_poll_id", "mapped_role"}
+OFFICE_COLUMNS = {"role", "can_vote", "term_ends_at", "term_count", "mandate_poll_id", "mapped_role"}
 VOTER_COLUMNS = {"stakeholder_id", "affiliation", "pending"}
 
 
 GUARDED_COLUMNS = {
-    "memberships.get_row": OFFICE_COLUMNS | VOTER_COLUMNS,
+    "memberships.get_membership_row": OFFICE_COLUMNS | VOTER_COLUMNS,
     "memberships.edit_voter": OFFICE_COLUMNS,
 }
 """By the function that returned a membership's row, the attributes that only `storage.members.offices` may assign."""
@@ -383,11 +383,11 @@ GUARDED_COLUMNS = {
 
 def list_office_writes(source: str) -> list[str]:
     """List the code that writes an office, or that changes a voter without keeping the history."""
-    found = []
+    writes = []
     for function in ast.walk(ast.parse(source)):
         if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
-            found += [ast.unparse(node) for node in ast.walk(function) if is_office_write(node, function)]
-    return found
+            writes += [ast.unparse(node) for node in ast.walk(function) if is_office_write(node, function)]
+    return writes
 
 
 def is_office_write(node: ast.AST, function: ast.AST) -> bool:
@@ -414,11 +414,11 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
 @pytest.mark.parametrize(
     "statement",
     [
-        "memberships.get_row(tx, 1).term_until = None",
-        "row = memberships.get_row(tx, 1); row.name, row.pending = name, False",
+        "memberships.get_membership_row(tx, 1).term_ends_at = None",
+        "row = memberships.get_membership_row(tx, 1); row.name, row.pending = name, False",
         "row = memberships.edit_voter(tx, 1, now); row.role = role",
         "sa.update(MEMBERSHIP).where(x).values(role=role)",
-        "sa.update(MembershipRow).where(x).values(votes=False)",
+        "sa.update(MembershipRow).where(x).values(can_vote=False)",
         "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
     ],
 )

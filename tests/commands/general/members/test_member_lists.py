@@ -1,4 +1,4 @@
-"""Pasted lists of members: all of it or nothing, and people who are expected."""
+"""Importing member lists: validation, atomicity and invited members."""
 
 from __future__ import annotations
 
@@ -17,29 +17,29 @@ async def test_a_pasted_list_gives_seats_and_says_how_many(world: World) -> None
     imported = await ana.says(f'/member import "{pasted}"')
     assert imported.ok
     assert imported.text.startswith("Added: ben, cleo and Dora\n1 person is known by name only.")
-    found = await seats_of(world)
-    assert (found["ben"].role, found["ben"].region, found["ben"].affiliation) == (
+    members = await seats_of(world)
+    assert (members["ben"].role, members["ben"].region, members["ben"].affiliation) == (
         "facilitator",
         "Africa",
         "ACME",
     )
-    assert (found["Dora"].role, found["Dora"].expected) == ("observer", True)
+    assert (members["Dora"].role, members["Dora"].expected) == ("observer", True)
     assert "Dora (not here yet)" in (await ana.says("/member list")).text
 
 
 async def test_several_people_in_one_line_are_asked_for_one_each(world: World) -> None:
     ana = await tea(world)
-    refused = await ana.says("/member import @ben, government; @cleo, civil society")
-    assert "Each person needs a line, or a | before the next." in refused.text
+    rejected = await ana.says("/member import @ben, government; @cleo, civil society")
+    assert "Each person needs a line, or a | before the next." in rejected.text
     assert (await ana.says("/member import @ben, government | @cleo, civil society")).ok
 
 
 async def test_who_is_known_by_name_only_needs_a_surname(world: World) -> None:
     ana = await tea(world)
-    refused = await ana.says('/member import "Paul, civil society | paul, government"')
-    assert "Line 2: The same name is in line 1. Add a surname if this is somebody else." in refused.text
-    refused = await ana.says("/member add Maria civil society")
-    assert "To add many at once: /member import" in refused.text
+    rejected = await ana.says('/member import "Paul, civil society | paul, government"')
+    assert "Line 2: The same name is in line 1. Add a surname if this is somebody else." in rejected.text
+    rejected = await ana.says("/member add Maria civil society")
+    assert "To add many at once: /member import" in rejected.text
     assert (await ana.says('/member import "Maria, civil society"')).ok
 
 
@@ -47,12 +47,12 @@ async def test_faulty_lines_are_told_together_and_nothing_is_done(world: World) 
     ana = await tea(world)
     await world.person("ben").says("/member join government")
     pasted = "@cleo, government\n@dora, press\n@eve,,boss\n@ben, civil society\n@cleo, government\n@f, government, x"
-    refused = await ana.says(f"/member import {pasted}")
-    assert refused.why is ErrorCode.MALFORMED
+    rejected = await ana.says(f"/member import {pasted}")
+    assert rejected.why is ErrorCode.MALFORMED
     for line in (2, 3, 4, 5, 6):
-        assert f"Line {line}:" in refused.text
-    assert "Line 1:" not in refused.text
-    assert "is in line 1" in refused.text
+        assert f"Line {line}:" in rejected.text
+    assert "Line 1:" not in rejected.text
+    assert "is in line 1" in rejected.text
     assert set(await seats_of(world)) == {"ana", "ben"}
     skipping = await ana.says(f"/member import {pasted} skip:yes")
     assert skipping.ok
@@ -74,10 +74,10 @@ async def test_a_list_pasted_twice_changes_nothing_the_second_time(world: World)
 
 async def test_many_faults_are_counted_not_recited(world: World) -> None:
     ana = await tea(world)
-    refused = await ana.says("/member import " + " | ".join(f"@p{n}, nowhere" for n in range(40)))
-    assert "Line 15:" in refused.text
-    assert "Line 16:" not in refused.text
-    assert "25 more lines do not fit." in refused.text
+    rejected = await ana.says("/member import " + " | ".join(f"@p{n}, nowhere" for n in range(40)))
+    assert "Line 15:" in rejected.text
+    assert "Line 16:" not in rejected.text
+    assert "25 more lines do not fit." in rejected.text
 
 
 @pytest.mark.slow
@@ -87,23 +87,23 @@ async def test_a_list_has_two_thousand_lines_at_most(world: World) -> None:
     too_many = await ana.fills(form, list="\n".join(f"p{n},government" for n in range(2001)))
     assert too_many.why is ErrorCode.MALFORMED
     assert "2,000" in too_many.text
-    just = await ana.fills(form, list="\n".join(f"p{n},government" for n in range(2000)))
-    assert just.ok
-    assert "1,980 more" in just.text
+    at_limit = await ana.fills(form, list="\n".join(f"p{n},government" for n in range(2000)))
+    assert at_limit.ok
+    assert "1,980 more" in at_limit.text
     assert "All 2,002 entries" in (await ana.says("/record verify")).text
 
 
 async def test_who_is_added_gets_the_seat_that_waits_for_that_name(world: World) -> None:
-    """Where it gives them what the coordinator gives them now. Powers are asked about."""
+    """The claim is automatic only if it grants no additional privileges."""
     ana = await chartered(world)
     await ana.says("/member import Ben, government, member, Africa | Cleo, civil society, facilitator")
     assert (await ana.says("/member add @ben")).ok
-    seat = (await seats_of(world))["Ben"]
-    assert (seat.number, seat.region, seat.expected) == (2, "Africa", False)
+    membership = (await seats_of(world))["Ben"]
+    assert (membership.number, membership.region, membership.expected) == (2, "Africa", False)
     added = await ana.says("/member add @cleo civil society")
     assert "On your list: Cleo, facilitator, civil society." in added.text
     assert (await ana.presses("Give this seat")).ok
-    assert {name: seat.role for name, seat in (await seats_of(world)).items()} == {
+    assert {name: membership.role for name, membership in (await seats_of(world)).items()} == {
         "ana": "coordinator",
         "Ben": "member",
         "Cleo": "facilitator",

@@ -1,4 +1,4 @@
-"""Members: joining, being let in, roles, leaving; what goes on the record."""
+"""Memberships: joining, approval, roles, leaving and their audit entries."""
 
 from __future__ import annotations
 
@@ -20,24 +20,24 @@ async def test_joining_is_immediate(world: World) -> None:
     ben = world.person("ben")
     joined = await ben.says('/member join civil society region:Africa affiliation:"ACME Ltd"')
     assert joined.text.startswith("Welcome to Tea WG. You represent: civil society.")
-    seat = (await seats_of(world))["ben"]
-    assert (seat.number, seat.stakeholder, seat.pending) == (2, "civil society", False)
-    assert (seat.region, seat.affiliation) == ("Africa", "ACME Ltd")
+    membership = (await seats_of(world))["ben"]
+    assert (membership.number, membership.stakeholder, membership.pending) == (2, "civil society", False)
+    assert (membership.region, membership.affiliation) == ("Africa", "ACME Ltd")
 
 
 @pytest.mark.parametrize(
-    "typed", ["technical community", "TECH", '"technical community"', "téchnical-community"]
+    "text", ["technical community", "TECH", '"technical community"', "téchnical-community"]
 )
-async def test_the_beginning_of_a_name_is_enough(world: World, typed: str) -> None:
+async def test_the_beginning_of_a_name_is_enough(world: World, text: str) -> None:
     await tea(world)
-    assert "You represent: technical community." in (await world.person("ben").says(f"/join {typed}")).text
+    assert "You represent: technical community." in (await world.person("ben").says(f"/join {text}")).text
 
 
 async def test_a_name_that_fits_none_or_two_is_answered_with_those_that_are(world: World) -> None:
     ana, ben = await tea(world), world.person("ben")
-    refused = await ben.says("/join press")
-    assert refused.why is ErrorCode.NOT_FOUND
-    assert "government, private sector, civil society and technical community" in refused.text
+    rejected = await ben.says("/join press")
+    assert rejected.why is ErrorCode.NOT_FOUND
+    assert "government, private sector, civil society and technical community" in rejected.text
     await ana.says('/group set stakeholders:"civil society | civil service"')
     assert "civil society and civil service" in (await ben.says("/join civil")).text
 
@@ -65,8 +65,8 @@ async def test_an_observer_watches_until_they_take_part(world: World) -> None:
 
 async def test_where_a_coordinator_lets_people_in(world: World) -> None:
     ana, ben = await chartered(world), world.person("ben")
-    asked = await ben.says("/join government")
-    assert asked.text == "ana is asked to let you in."
+    response = await ben.says("/join government")
+    assert response.text == "ana is asked to let you in."
     assert (await ben.says('/poll open "Tea?"')).why is ErrorCode.NOT_ALLOWED
     await ana.says('/poll open "Tea?"')
     for names in ("votes", "voters"):
@@ -81,7 +81,7 @@ async def test_where_a_coordinator_lets_people_in(world: World) -> None:
 
 
 async def test_how_somebody_came_in_is_kept(world: World) -> None:
-    """Who let themselves in is a new member for seven days."""
+    """A member who joined without approval counts as new for seven days."""
     ana = await tea(world)
     ben, cleo, dan = world.people("ben", "cleo", "dan")
     await ben.says("/join government")
@@ -91,8 +91,11 @@ async def test_how_somebody_came_in_is_kept(world: World) -> None:
     await ana.says("/group set joining:approved")
     await dan.says("/join government")
     assert (await ana.says("/member confirm @dan")).ok
-    came = {name: (seat.arrival, seat.is_new(world.now)) for name, seat in (await seats_of(world)).items()}
-    assert came == {
+    join_methods = {
+        name: (membership.arrival, membership.is_new(world.now))
+        for name, membership in (await seats_of(world)).items()
+    }
+    assert join_methods == {
         "ana": ("founder", False),
         "ben": ("founder", False),
         "cleo": ("joined", True),
@@ -103,7 +106,7 @@ async def test_how_somebody_came_in_is_kept(world: World) -> None:
     assert not (await seats_of(world))["cleo"].is_new(world.now + timedelta(days=7))
 
 
-# Changing one's stakeholder group
+# Changing stakeholder group
 
 
 async def test_one_changes_at_most_once_in_90_days(world: World) -> None:
@@ -111,8 +114,8 @@ async def test_one_changes_at_most_once_in_90_days(world: World) -> None:
     ben = world.person("ben")
     await ben.says("/join government")
     assert (await ben.says("/join civil society")).ok
-    refused = await ben.says("/join private sector")
-    assert refused.text == "You can change your stakeholder group once in 90 days, next on Mon 1 Mar 2027."
+    rejected = await ben.says("/join private sector")
+    assert rejected.text == "You can change your stakeholder group once in 90 days, next on Mon 1 Mar 2027."
     await ben.says("/member leave")
     assert (await ben.says("/join private sector")).why is ErrorCode.CONFLICT, "leaving is no way round it"
     await world.passes(days=90)
@@ -124,26 +127,31 @@ async def test_under_approval_a_member_keeps_the_seat_until_there_is_an_answer(w
     ana, ben = await chartered(world), world.person("ben")
     await ana.says("/member add @ben government")
     await ana.says('/poll open "Tea?"')
-    for answer, speaks_for in (("Decline", "government"), ("Accept", "civil society")):
-        asked = await ben.says("/join civil society")
-        assert asked.text.endswith("ana is asked. Nothing changes until then.")
+    for label, speaks_for in (("Decline", "government"), ("Accept", "civil society")):
+        response = await ben.says("/join civil society")
+        assert response.text.endswith("ana is asked. Nothing changes until then.")
         assert (await seats_of(world))["ben"].stakeholder == "government"
         assert (await ben.says("/member show")).ok, "still a member"
         assert "Tea WG: ben wants to represent: civil society." in (await ana.says("/inbox")).text
-        assert (await ana.presses(answer)).text == f"ben represents: {speaks_for}."
+        assert (await ana.presses(label)).text == f"ben represents: {speaks_for}."
         assert f"In Tea WG you represent: {speaks_for}." in (await ben.says("/inbox")).text
     assert (await ana.says("/join government")).ok, "a coordinator asks nobody"
 
 
-# Adding people
+# Adding members
 
 
 async def test_people_are_added(world: World) -> None:
     ana = await chartered(world)
     added = await ana.says("/member add @ben private sector role:facilitator region:Asia affiliation:ACME")
     assert added.text == "Added: ben (private sector)\nRole: facilitator"
-    seat = (await seats_of(world))["ben"]
-    assert (seat.role, seat.region, seat.affiliation, seat.pending) == ("facilitator", "Asia", "ACME", False)
+    membership = (await seats_of(world))["ben"]
+    assert (membership.role, membership.region, membership.affiliation, membership.pending) == (
+        "facilitator",
+        "Asia",
+        "ACME",
+        False,
+    )
     assert (await ana.says("/member add @cleo, @dan, @ben government")).text == (
         "Added: cleo and dan (government)\nAlready members: ben"
     )
@@ -155,7 +163,7 @@ async def test_what_cannot_be_is_refused_and_changes_nothing(world: World) -> No
     ana = await tea(world)
     await world.person("ben").says("/join government")
     before = len(await world.reads(record_of))
-    for line, why in [
+    for line, code in [
         ("/member add @ben government", ErrorCode.CONFLICT),
         ("/member add @zoe press", ErrorCode.NOT_FOUND),
         ("/member add @zoe government role:boss", ErrorCode.MALFORMED),
@@ -171,8 +179,8 @@ async def test_what_cannot_be_is_refused_and_changes_nothing(world: World) -> No
         ("/member list press", ErrorCode.NOT_FOUND),
         ("/member list page:2", ErrorCode.MALFORMED),
     ]:
-        refused = await ana.says(line)
-        assert refused.why is why, line
+        rejected = await ana.says(line)
+        assert rejected.why is code, line
         assert len(await world.reads(record_of)) == before
 
 
@@ -197,13 +205,13 @@ async def test_only_a_coordinator_decides_about_others(world: World) -> None:
 
 
 async def test_staff_coordinate_without_a_vote(world: World) -> None:
-    """A secretariat is on no roll, in no stakeholder group and in no quorum."""
+    """A secretariat is not on the voter roll, in a stakeholder group or counted for the quorum."""
     ana, sam = await tea(world), world.person("sam")
     await sam.says("/join government")
-    given = await ana.says("/member role @sam coordinator vote:no")
-    assert given.text == "Changed: sam, now coordinator, without a vote."
-    seat = (await seats_of(world))["sam"]
-    assert (seat.stakeholder, seat.votes) == ("", False)
+    appointed = await ana.says("/member role @sam coordinator vote:no")
+    assert appointed.text == "Changed: sam, now coordinator, without a vote."
+    membership = (await seats_of(world))["sam"]
+    assert (membership.stakeholder, membership.votes) == ("", False)
     await ana.says('/poll open "More tea?"')
     assert (await sam.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
     assert (await sam.says("/join government")).why is ErrorCode.CONFLICT, "they would have a say"
@@ -213,7 +221,7 @@ async def test_staff_coordinate_without_a_vote(world: World) -> None:
     assert (await ana.says("/member role @sam member vote:no")).why is ErrorCode.MALFORMED
 
 
-# Ends
+# Role changes, leaving and removal
 
 
 async def test_who_gets_a_role_is_told(world: World) -> None:
@@ -245,7 +253,7 @@ async def test_who_was_removed_reads_why_and_is_looked_at_before_they_come_back(
     assert "asked to let you in" in (await ben.says("/join civil society")).text
     assert (await ana.says("/member confirm @ben")).ok
     assert "no longer a member" not in (await ben.whispers("/inbox")).text
-    # Gone by oneself, one comes back at once.
+    # A member who left voluntarily can rejoin without approval.
     await ben.says("/member leave")
     assert "Welcome" in (await ben.says("/join civil society")).text
 
@@ -260,7 +268,7 @@ async def test_names_and_reasons_stand_beside_the_record_never_in_it(world: Worl
     assert '"participant":2' in bodies[-1]
 
 
-# Who is here
+# Listing
 
 
 async def test_a_long_list_has_pages(world: World) -> None:
@@ -283,7 +291,7 @@ async def test_a_request_that_comes_twice_is_done_once(world: World) -> None:
 
 async def test_a_bot_is_no_member(world: World) -> None:
     ana = await tea(world)
-    asked = ana.request("/member add @robot government")
-    bots = frozenset(asked.known.mentions.values())
-    refused = await world.sends(replace(asked, known=replace(asked.known, bots=bots)))
-    assert "robot is a bot." in text_of(refused)
+    request = ana.request("/member add @robot government")
+    bots = frozenset(request.known.mentions.values())
+    rejected = await world.sends(replace(request, known=replace(request.known, bots=bots)))
+    assert "robot is a bot." in text_of(rejected)

@@ -1,4 +1,4 @@
-"""What people are called where a platform knows them by ids, and names come along with what they do."""
+"""Display names of members on platforms that identify users by id."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ async def test_whoever_was_named_by_an_id_gets_their_name_once_they_come(world: 
     ana, u7 = world.people("ana", "u7")
     await ana.says('/group create "Tea"')
     assert (await ana.says("/member add @u7 government")).text.startswith("Added: u7")
-    # Looking changes nothing; doing something brings the name.
-    come = replace(u7.request("/member list"), known=PlatformInfo(name="Ben Okri"))
-    assert "Ben" not in text_of(await world.sends(come))
-    spoke = replace(u7.request("/settings zone:Nairobi"), known=PlatformInfo(name="Ben Okri"))
-    await world.sends(spoke)
+    # A read-only command does not store the name, but a writing command does.
+    read_request = replace(u7.request("/member list"), known=PlatformInfo(name="Ben Okri"))
+    assert "Ben" not in text_of(await world.sends(read_request))
+    write_request = replace(u7.request("/settings zone:Nairobi"), known=PlatformInfo(name="Ben Okri"))
+    await world.sends(write_request)
     listed = (await ana.says("/member list")).text
     assert "Ben Okri" in listed
     assert "u7" not in listed
     assert (await ana.says('/member role "ben okri" facilitator')).ok
-    # It stays, unless the platform is sure of another one; what a list calls somebody stays anyway.
+    # A stored name changes only if the platform marks the new one as current.
     await world.sends(replace(u7.request("/settings zone:Paris"), known=PlatformInfo(name="Someone Else")))
     assert "Ben Okri" in (await ana.says("/member list")).text
     await world.sends(
@@ -43,18 +43,18 @@ async def test_whoever_was_named_by_an_id_gets_their_name_once_they_come(world: 
 async def test_a_mention_can_bring_the_name_along(world: World) -> None:
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"')
-    named = PlatformInfo(name="ana", mentions={"@ben": U7}, names={U7: "Ben Okri"})
-    answer = await world.sends(replace(ana.request("/member add @ben government"), known=named))
-    assert text_of(answer).startswith("Added: Ben Okri")
-    listed = replace(
+    platform_info = PlatformInfo(name="ana", mentions={"@ben": U7}, names={U7: "Ben Okri"})
+    response = await world.sends(replace(ana.request("/member add @ben government"), known=platform_info))
+    assert text_of(response).startswith("Added: Ben Okri")
+    request = replace(
         ana.request("/member import @chloe, civil society"),
         known=replace(
-            named,
+            platform_info,
             mentions={"@chloe": AccountRef("console", "local", "u8")},
             names={AccountRef("console", "local", "u8"): "Chloe"},
         ),
     )
-    await world.sends(listed)
+    await world.sends(request)
     assert "Chloe" in (await ana.says("/member list")).text
 
 
@@ -71,23 +71,23 @@ async def test_whoever_is_mentioned_is_meant_until_the_form_comes_back(world: Wo
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"')
     robot = AccountRef("console", "local", "u9")
-    named = PlatformInfo(
+    platform_info = PlatformInfo(
         mentions={"@ben": U7, "@robot": robot}, names={U7: "Ben Okri"}, bots=frozenset((robot,))
     )
-    for who, said in (("@ben", "Added: Ben Okri"), ("@robot", "u9 is a bot")):
-        asked = replace(ana.request(""), path="member add", given={"who": who}, known=named)
-        form = await world.app.engine.form(asked)
+    for name, expected in (("@ben", "Added: Ben Okri"), ("@robot", "u9 is a bot")):
+        request = replace(ana.request(""), path="member add", given={"who": name}, known=platform_info)
+        form = await world.app.engine.form(request)
         assert isinstance(form, Form)
-        (field,) = [each for each in form.fields if each.name == "who"]
-        assert (field.value, field.accounts) == (who, (named.mentions[who],))
-        back = replace(
+        (field,) = [candidate for candidate in form.fields if candidate.name == "who"]
+        assert (field.value, field.accounts) == (name, (platform_info.mentions[name],))
+        submission = replace(
             ana.request(""),
             line="",
             source=RequestSource.FORM,
             draft=form.draft,
             given={"stakeholder": "civil"},
         )
-        assert said in text_of(await world.sends(back))
+        assert expected in text_of(await world.sends(submission))
 
 
 async def test_letters_are_found_as_people_without_them_type_them(world: World) -> None:

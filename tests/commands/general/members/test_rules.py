@@ -1,4 +1,4 @@
-"""What is right for seats and groups, without a database."""
+"""Membership and group rules that need no database."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
-    ("days", "again_in"), [(None, None), (0, 90), (1, 89), (89, 1), (90, None), (91, None)]
+    ("days", "days_left"), [(None, None), (0, 90), (1, 89), (89, 1), (90, None), (91, None)]
 )
-def test_one_stays_90_days_after_a_change(days: int | None, again_in: int | None) -> None:
+def test_one_stays_90_days_after_a_change(days: int | None, days_left: int | None) -> None:
     moved_at = None if days is None else NOON - timedelta(days=days)
     again = rules.moves_again(moved_at, NOON)
-    assert again == (None if again_in is None else NOON + timedelta(days=again_in))
+    assert again == (None if days_left is None else NOON + timedelta(days=days_left))
 
 
 def test_a_second_less_than_90_days_is_too_soon() -> None:
@@ -41,7 +41,7 @@ def test_a_second_less_than_90_days_is_too_soon() -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "found"),
+    ("text", "expected"),
     [
         ("government", [0]),
         ("gov", [0]),
@@ -52,8 +52,8 @@ def test_a_second_less_than_90_days_is_too_soon() -> None:
         ("", []),
     ],
 )
-def test_the_beginning_of_a_name_is_enough_where_only_one_begins_so(typed: str, found: list[int]) -> None:
-    assert fitting(typed, ["government", "civil society", "civil society abroad"]) == found
+def test_the_beginning_of_a_name_is_enough_where_only_one_begins_so(text: str, expected: list[int]) -> None:
+    assert fitting(text, ["government", "civil society", "civil society abroad"]) == expected
 
 
 # Absences
@@ -80,20 +80,20 @@ spans = st.tuples(st.integers(0, 60), st.integers(1, 20)).map(lambda pair: span(
 
 @given(st.lists(spans, max_size=12))
 def test_absences_unite_to_spans_that_lie_apart(declared: list[Span]) -> None:
-    noted: list[Span] = []
-    for one in declared:
-        noted = united(noted, one)
-    assert hours_of(noted) == hours_of(declared)
-    assert all(one[1] < other[0] for one, other in pairwise(noted))
+    merged: list[Span] = []
+    for absence in declared:
+        merged = united(merged, absence)
+    assert hours_of(merged) == hours_of(declared)
+    assert all(first[1] < second[0] for first, second in pairwise(merged))
 
 
 @given(st.lists(spans, max_size=8), spans)
-def test_taking_back_leaves_all_else(declared: list[Span], back: Span) -> None:
-    noted: list[Span] = []
-    for one in declared:
-        noted = united(noted, one)
-    rest = without(noted, back)
-    assert hours_of(rest) == hours_of(noted) - hours_of([back])
+def test_taking_back_leaves_all_else(declared: list[Span], withdrawn: Span) -> None:
+    merged: list[Span] = []
+    for absence in declared:
+        merged = united(merged, absence)
+    rest = without(merged, withdrawn)
+    assert hours_of(rest) == hours_of(merged) - hours_of([withdrawn])
     assert all(since < until for since, until in rest)
 
 
@@ -128,10 +128,12 @@ def test_a_pasted_list_is_read_however_it_is_separated(pasted: str) -> None:
 
 
 def read(pasted: str) -> list[ListedPerson]:
-    """All people of a list, for a group with a civil society."""
-    read = PastedList(pasted)
+    """Parse a list for a group whose only stakeholder group is civil society."""
+    member_list = PastedList(pasted)
     return [
-        each for _, line in read.lines for each in read.people(line, lambda name: name == "civil society")
+        person
+        for _, line in member_list.lines
+        for person in member_list.people(line, lambda name: name == "civil society")
     ]
 
 
@@ -176,9 +178,9 @@ def test_e_mail_addresses_are_understood_however_they_are_written(
 
 
 def test_headings_and_empty_lines_are_left_out_and_lines_keep_their_numbers() -> None:
-    found = PastedList("Name,Stakeholder group,Role\n\nana,government\n\nben,\n")
-    assert found.lines == [(3, "ana,government"), (5, "ben,")]
-    assert found.people("ben,") == [ListedPerson("ben")], "a stakeholder group may follow later"
+    member_list = PastedList("Name,Stakeholder group,Role\n\nana,government\n\nben,\n")
+    assert member_list.lines == [(3, "ana,government"), (5, "ben,")]
+    assert member_list.people("ben,") == [ListedPerson("ben")], "a stakeholder group may follow later"
 
 
 def test_a_spreadsheet_quotes_commas() -> None:
@@ -213,10 +215,10 @@ def test_a_faulty_line_is_refused(line: str) -> None:
 
 @given(st.text(st.characters(exclude_characters="\r"), max_size=400))
 def test_whatever_is_pasted_gives_lines_or_refusals(pasted: str) -> None:
-    read = PastedList(pasted)
-    for _, line in read.lines:
+    member_list = PastedList(pasted)
+    for _, line in member_list.lines:
         with suppress(CommandError):
-            assert all(person.who for person in read.people(line))
+            assert all(person.who for person in member_list.people(line))
 
 
 # The list of stakeholder groups
@@ -227,12 +229,12 @@ OLD = StakeholderGroup(3, "Press", "press", closed=True, seats=0)
 STANDING = (GOVERNMENT, CIVIL, OLD)
 
 
-def plan(*wanted: str) -> Plan:
-    return group_rules.plan(STANDING, wanted, normalize_name, 20)
+def plan(*requested: str) -> Plan:
+    return group_rules.plan(STANDING, requested, normalize_name, 20)
 
 
 @pytest.mark.parametrize(
-    ("wanted", "names", "dropped"),
+    ("requested", "names", "dropped"),
     [
         (("government", "Civil society"), ["government", "Civil society"], []),
         (("Government", "Academia"), ["Government", "Academia"], ["Civil society"]),
@@ -241,18 +243,20 @@ def plan(*wanted: str) -> Plan:
         (("government > GOVERNMENT",), ["GOVERNMENT"], ["Civil society"]),
     ],
 )
-def test_a_new_list_replaces_the_old(wanted: tuple[str, ...], names: list[str], dropped: list[str]) -> None:
-    planned = plan(*wanted)
+def test_a_new_list_replaces_the_old(
+    requested: tuple[str, ...], names: list[str], dropped: list[str]
+) -> None:
+    planned = plan(*requested)
     assert not planned.faults
-    assert [each.name for each in planned.placed] == names
-    assert [each.name for each in planned.dropped] == dropped
+    assert [stakeholder.name for stakeholder in planned.placed] == names
+    assert [stakeholder.name for stakeholder in planned.dropped] == dropped
 
 
 @pytest.mark.parametrize(
-    "wanted",
+    "requested",
     [
         (),
-        ("Academia",),  # three people sit for Government
+        ("Academia",),  # Government has three members.
         ("Government", "GOVERNMENT"),
         ("Government", "a" * 21),
         ("Government", "Media > Press"),
@@ -262,11 +266,11 @@ def test_a_new_list_replaces_the_old(wanted: tuple[str, ...], names: list[str], 
         ("Government > States > Nations",),
     ],
 )
-def test_a_list_that_would_lose_or_confuse_somebody_is_refused(wanted: tuple[str, ...]) -> None:
-    assert plan(*wanted).faults
+def test_a_list_that_would_lose_or_confuse_somebody_is_refused(requested: tuple[str, ...]) -> None:
+    assert plan(*requested).faults
 
 
-# The set-up
+# Group creation
 
 
 def test_an_address_on_the_web_is_made_from_the_name() -> None:

@@ -1,4 +1,4 @@
-"""Joining by one press, and what people read who press a vote button without being members."""
+"""Views of joining, join approval and member removal."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.support.scenarios.new_groups import chartered
 
 
 def read(world: World) -> list[str]:
-    """What the last person was answered, the way of the book."""
+    """Return the last reply in the notation of the expected views."""
     assert isinstance(world.answer, Reply)
     return written(world.answer)
 
@@ -90,7 +90,9 @@ async def test_somebody_waits_to_be_let_in(world: World) -> None:
     await ben.presses("Join")
     assert (await ben.presses("Government")).ok
     assert read(world) == ["ana is asked to let you in."]
-    (waits,) = [need for need in (await ana.says("/inbox")).text.splitlines() if "wants to join" in need]
-    assert waits == "Tea WG: Ben wants to join. Government."
+    (pending_line,) = [
+        line for line in (await ana.says("/inbox")).text.splitlines() if "wants to join" in line
+    ]
+    assert pending_line == "Tea WG: Ben wants to join. Government."
     assert (await ana.presses("Let in")).ok
     assert read(world) == ["**Let in:** Ben (government)"]

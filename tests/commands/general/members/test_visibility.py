@@ -1,4 +1,4 @@
-"""Whose membership is shown, and to whom."""
+"""Who can see which memberships."""
 
 from __future__ import annotations
 

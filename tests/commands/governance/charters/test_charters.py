@@ -1,4 +1,4 @@
-"""Charters as groups live with them: read, adopted, kept by polls, and changed by the group alone."""
+"""Charters: reading and adopting them, their effect on polls, and changing them by vote."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ TWO_THIRDS = "/group charter propose roberts-two-thirds"
 
 
 async def adopts(actor: Actor, preset: str, overrides: str = "") -> Heard:
-    """The coordinator chooses it alone, as version 2: the group has had Simple majority from its beginning."""
-    heard = await actor.says(
+    """Adopt a charter without a vote. Version 1 is always Simple majority, so the first call makes version 2."""
+    response = await actor.says(
         f"/group charter propose {preset}" + (f' overrides:"{overrides}"' if overrides else "")
     )
-    assert heard.ok, heard.text
-    return heard
+    assert response.ok, response.text
+    return response
 
 
 async def test_a_group_begins_with_a_simple_majority(world: World) -> None:
@@ -40,7 +40,7 @@ async def test_a_group_begins_with_a_simple_majority(world: World) -> None:
     (created,) = await facts(world, "group.created")
     assert isinstance(created["charter"], dict)
     assert created["charter"]["preset"] == "majority"
-    opened = await ben.says('/poll open "Adopt?" closes:"in 1 hour"')  # Members ask.
+    opened = await ben.says('/poll open "Adopt?" closes:"in 1 hour"')  # Members can open polls.
     assert "Advisory" not in opened.post()
     await world.passes(hours=1)
     assert "Members change these rules by a poll." in (await ana.says("/group charter")).text
@@ -61,8 +61,8 @@ async def test_a_group_reads_what_it_could_use(world: World) -> None:
 
 async def test_rules_that_are_not_there_are_answered_with_the_nearest(world: World) -> None:
     ana, *_ = await four(world)
-    asked = await world.person("zoe").says("/group charter preset:w3c")
-    assert asked.text.startswith("This could mean W3C consensus and W3C vote. Which one?")
+    response = await world.person("zoe").says("/group charter preset:w3c")
+    assert response.text.startswith("This could mean W3C consensus and W3C vote. Which one?")
     assert "\nSimple majority. Version 1" in (await ana.says("/group charter version:1")).text
     assert (await ana.says("/group charter ietf")).text.startswith("IETF rough consensus")
     assert (await ana.says("/group charter preset:tea-ceremony")).why is ErrorCode.NOT_FOUND
@@ -75,17 +75,17 @@ async def test_rules_that_are_not_there_are_answered_with_the_nearest(world: Wor
 
 async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(world: World) -> None:
     ana, ben, *_ = await four(world)
-    heard = await ben.says(TWO_THIRDS)
-    assert heard.why is ErrorCode.NOT_ALLOWED
+    response = await ben.says(TWO_THIRDS)
+    assert response.why is ErrorCode.NOT_ALLOWED
     await ana.says("/group charter preset:roberts-two-thirds")
     adopted = await ana.presses("Use these rules")
     assert "your group uses Robert's Rules: two thirds now." in adopted.text
     assert any("New rules: Robert's Rules: two thirds." in post for post in adopted.posts)
     current = (await ben.says("/group charter")).text
     assert "Robert's Rules: two thirds. Version 2, since Tue 1 Dec." in current
-    (said,) = await facts(world, "charter.adopted")
-    assert (said["version"], said["preset"]) == (2, "roberts-two-thirds")
-    rules = said["rules"]
+    (entry,) = await facts(world, "charter.adopted")
+    assert (entry["version"], entry["preset"]) == (2, "roberts-two-thirds")
+    rules = entry["rules"]
     assert isinstance(rules, dict)
     assert rules["threshold"] == {
         "is": ">=2/3 of voting",
@@ -96,17 +96,17 @@ async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(wo
 
 async def test_a_charter_whose_rules_its_method_cannot_apply_is_not_adopted(world: World) -> None:
     ana, *_ = await four(world)
-    heard = await ana.says('/group charter propose debian-resolution overrides:"most_against=1/4"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert "A poll by ranked has no such rule: “Share that may be against”." in heard.text
+    response = await ana.says('/group charter propose debian-resolution overrides:"most_against=1/4"')
+    assert response.why is ErrorCode.CONFLICT
+    assert "A poll by ranked has no such rule: “Share that may be against”." in response.text
     assert "simple majority" in (await ana.says("/group show")).text
 
 
 async def test_overrides_are_on_the_record_and_in_plain_sight(world: World) -> None:
     ana, *_ = await four(world)
     await adopts(ana, "roberts-two-thirds", "quorum=1/2 | minimum=3 days")
-    (said,) = await facts(world, "charter.adopted")
-    assert said["overrides"] == ["quorum=1/2", "minimum=3 days"]
+    (entry,) = await facts(world, "charter.adopted")
+    assert entry["overrides"] == ["quorum=1/2", "minimum=3 days"]
     await ana.says("/group charter")
     current = (await ana.presses("Read all rules")).text
     assert "Chosen by the group: quorum=1/2 | minimum=3 days" in current
@@ -115,7 +115,7 @@ async def test_overrides_are_on_the_record_and_in_plain_sight(world: World) -> N
 
 async def test_overrides_that_a_rule_forbids_are_refused(world: World) -> None:
     ana, *_ = await four(world)
-    for preset, override, says in [
+    for preset, override, expected in [
         (
             "w3c-consensus",
             "minimum=5 days",
@@ -131,13 +131,13 @@ async def test_overrides_that_a_rule_forbids_are_refused(world: World) -> None:
         ("roberts-majority", "sugar=2", "There is nothing called so in sugar=2."),
         ("roberts-majority", "nonsense", "Write what is to differ"),
     ]:
-        heard = await ana.says(f'/group charter propose {preset} overrides:"{override}"')
-        assert heard.why is ErrorCode.MALFORMED, override
-        assert says in heard.text
+        response = await ana.says(f'/group charter propose {preset} overrides:"{override}"')
+        assert response.why is ErrorCode.MALFORMED, override
+        assert expected in response.text
         assert "simple majority" in (await ana.says("/group show")).text
 
 
-# What a charter makes of polls
+# Effect on polls
 
 
 async def test_polls_take_what_the_charter_gives(world: World) -> None:
@@ -149,8 +149,8 @@ async def test_polls_take_what_the_charter_gives(world: World) -> None:
     card = opened.post()
     assert "Closes Fri 11 Dec, 09:00 (in 10 days). 0 of 4 voted, 2 needed." in card
     assert "Names are shown at once." in card
-    (said,) = await facts(world, "poll.opened")
-    assert said["charter"] == {"preset": "roberts-two-thirds", "version": 2}
+    (entry,) = await facts(world, "poll.opened")
+    assert entry["charter"] == {"preset": "roberts-two-thirds", "version": 2}
     assert (await ben.says('/poll vote P-1 yes reason:"it is ready"')).ok
 
 
@@ -159,7 +159,7 @@ async def test_a_poll_never_loosens_the_charter(world: World) -> None:
     await adopts(
         ana, "roberts-two-thirds", "quorum=1/2 | minimum=10 days | reasons=required | visibility=open"
     )
-    for parameters, says in [
+    for parameters, expected in [
         ("threshold:1/2", "Your rules ask for 2/3 of the votes for or against (two-thirds vote"),
         ("quorum:1/3", "Your rules ask for 1/2 (chosen by the group)"),
         ('closes:"in 9 days"', "The rules need 10 days. Your poll has 9 days."),
@@ -167,9 +167,9 @@ async def test_a_poll_never_loosens_the_charter(world: World) -> None:
         ('options:"a | b" binding:yes', "Your rules decide this by vote (two-thirds vote)"),
         ("kind:policy", "Your rules know no kinds of polls"),
     ]:
-        heard = await ana.says(f'/poll open "Adopt?" {parameters}')
-        assert heard.why is ErrorCode.MALFORMED, heard.text
-        assert says in " ".join(heard.text.split())
+        response = await ana.says(f'/poll open "Adopt?" {parameters}')
+        assert response.why is ErrorCode.MALFORMED, response.text
+        assert expected in " ".join(response.text.split())
         assert "poll.opened" not in await entries(world)
 
 
@@ -195,22 +195,22 @@ async def test_advice_may_be_asked_by_another_method(world: World) -> None:
 async def test_where_a_facilitator_determines_no_poll_binds_by_itself(world: World) -> None:
     ana, *_ = await four(world)
     await adopts(ana, "w3c-consensus")
-    heard = await ana.says('/poll open "Adopt?" binding:yes')
-    assert heard.why is ErrorCode.MALFORMED
-    assert "Under your rules polls only advise" in heard.text
+    response = await ana.says('/poll open "Adopt?" binding:yes')
+    assert response.why is ErrorCode.MALFORMED
+    assert "Under your rules polls only advise" in response.text
     assert (await ana.says('/poll open "Adopt?"')).ok
 
 
 async def test_a_kind_of_poll_has_its_own_times(world: World) -> None:
     ana, *_ = await four(world)
     await adopts(ana, "w3c-consensus")
-    heard = await ana.says('/poll open "Recharter?" kind:charter closes:"in 27 days"')
-    assert heard.why is ErrorCode.MALFORMED
-    assert "The rules need 28 days. Your poll has 27 days." in " ".join(heard.text.split())
+    response = await ana.says('/poll open "Recharter?" kind:charter closes:"in 27 days"')
+    assert response.why is ErrorCode.MALFORMED
+    assert "The rules need 28 days. Your poll has 27 days." in " ".join(response.text.split())
     opened = await ana.says('/poll open "Recharter?" kind:charter')
     assert "Tue 29 Dec, 09:00" in opened.post()
-    heard = await ana.says('/poll open "Recharter?" kind:tea')
-    assert "Your rules know no kind “tea”. Choose one of charter." in heard.text
+    response = await ana.says('/poll open "Recharter?" kind:tea')
+    assert "Your rules know no kind “tea”. Choose one of charter." in response.text
 
 
 async def test_members_open_polls_where_the_charter_lets_them(world: World) -> None:
@@ -236,28 +236,28 @@ async def test_a_poll_is_not_closed_before_the_charter_lets_it(world: World) -> 
     await actors[0].says('/poll open "Adopt?"')
     for actor in actors:
         await actor.says("/poll vote P-1 yes")
-    heard = await actors[0].says("/poll close P-1")
-    assert heard.why is ErrorCode.CONFLICT
-    assert "The rules keep this poll open until Sun 6 Dec, 09:00" in " ".join(heard.text.split())
+    response = await actors[0].says("/poll close P-1")
+    assert response.why is ErrorCode.CONFLICT
+    assert "The rules keep this poll open until Sun 6 Dec, 09:00" in " ".join(response.text.split())
     await world.passes(days=5)
     assert (await actors[0].says("/poll close P-1")).ok
 
 
 async def test_a_charter_for_several_stakeholder_groups_needs_them(world: World) -> None:
     ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
-    heard = await ana.says("/group charter propose igf-nri")
-    assert heard.why is ErrorCode.CONFLICT
-    assert "need members from 3 stakeholder groups" in " ".join(heard.text.split())
+    response = await ana.says("/group charter propose igf-nri")
+    assert response.why is ErrorCode.CONFLICT
+    assert "need members from 3 stakeholder groups" in " ".join(response.text.split())
     await world.person("dan").says(f'/member join "{CIVIL}"')
     await adopts(ana, "igf-nri")
     await world.person("dan").says("/member leave")
-    heard = await ana.says('/poll open "Adopt?"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert "You have 2." in " ".join(heard.text.split())
+    response = await ana.says('/poll open "Adopt?"')
+    assert response.why is ErrorCode.CONFLICT
+    assert "You have 2." in " ".join(response.text.split())
 
 
-# One ballot decides: the charter, the ballots of ana, ben, cleo and dan when it passes, the one that is changed,
-# and how. Ana and ben sit for government, cleo for the private sector, dan for civil society.
+# Each row has a charter, the ballots of Ana, Ben, Cleo and Dan that pass it, and the voter and replacement
+# ballot that make it fail. Ana and Ben represent government, Cleo the private sector and Dan civil society.
 DECISIVE = [
     ("roberts-majority", ("yes", "yes", "no", "abstain"), "ben", "no"),
     ("roberts-two-thirds", ("yes", "yes", "no", ""), "ben", "abstain"),
@@ -286,17 +286,17 @@ DECISIVE = [
 async def test_each_charter_passes_and_fails_by_one_ballot(
     world: World, charters: list[tuple[str, tuple[str, ...], str, str]]
 ) -> None:
-    """Their polls are open at once: until the first has closed, the coordinator may choose another charter."""
+    """All polls are open together, because the coordinator can switch charters only until the first closes."""
     actors = await four(world)
     number = 0
-    for preset, ballots, who, instead in charters:
+    for preset, ballots, voter, replacement in charters:
         await adopts(actors[0], preset)
         lines = []
         for changed in (False, True):
             number += 1
             lines.append((actors[0], f'/poll open "Adopt draft {number}?"'))
             for actor, ballot in zip(actors, ballots, strict=True):
-                choice = instead if changed and actor.name == who else ballot
+                choice = replacement if changed and actor.name == voter else ballot
                 if choice:
                     lines.append((actor, f"/poll vote P-{number} {choice}"))
         await in_a_row(world, lines)
@@ -323,7 +323,7 @@ async def test_unranked_options_are_last_and_one_ranking_decides(world: World) -
     assert "\n✓ Adopt." not in fails, fails
 
 
-# How a charter changes
+# Changing the charter
 
 
 async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) -> None:
@@ -336,16 +336,16 @@ async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) 
     assert "P-1 decides about Robert's Rules: majority." in proposed.text
     assert "Shall we use these rules: Robert's Rules: majority?" in proposed.post()
     assert "two thirds" in (await ana.says("/group charter")).text
-    heard = await ana.says("/group charter propose sociocratic-consent")
-    assert heard.why is ErrorCode.CONFLICT
-    assert "P-1 decides about other rules." in heard.text
+    response = await ana.says("/group charter propose sociocratic-consent")
+    assert response.why is ErrorCode.CONFLICT
+    assert "P-1 decides about other rules." in response.text
     for actor in (ana, ben, cleo):
         await actor.says("/poll vote P-1 yes")
     await dan.says("/poll vote P-1 no")
-    over = await world.passes(days=7)
-    new = (each.text for each in over.step.posts if not each.edited and each.channel == "#main")
-    (told,) = (text for text in new if "Robert" in text)
-    assert "Passed: Shall we use these rules: Robert's Rules: majority?" in told
+    closed = await world.passes(days=7)
+    new_posts = (post.text for post in closed.step.posts if not post.edited and post.channel == "#main")
+    (announcement,) = (text for text in new_posts if "Robert" in text)
+    assert "Passed: Shall we use these rules: Robert's Rules: majority?" in announcement
     assert "Version 3, since Tue 8 Dec." in (await ana.says("/group charter")).text
     assert "Version 2, since Tue 1 Dec." in (await ana.says("/group charter version:2")).text
     assert await entries(world, "P-1") == [
@@ -354,7 +354,7 @@ async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) 
         *["ballot.cast"] * 4,
         "poll.closed",
     ]
-    assert [said.get("poll") for said in await facts(world, "charter.adopted")] == [None, "P-1"]
+    assert [entry.get("poll") for entry in await facts(world, "charter.adopted")] == [None, "P-1"]
     assert "fit together" in (await ana.says("/record verify")).text
 
 
@@ -389,9 +389,9 @@ async def test_a_proposal_that_is_withdrawn_changes_nothing(world: World) -> Non
 async def test_the_charter_in_force_is_not_proposed_again(world: World) -> None:
     ana, *_ = await four(world)
     await adopts(ana, "roberts-majority")
-    heard = await ana.says("/group charter propose roberts-majority")
-    assert heard.why is ErrorCode.CONFLICT
-    assert "uses these rules already" in heard.text
+    response = await ana.says("/group charter propose roberts-majority")
+    assert response.why is ErrorCode.CONFLICT
+    assert "uses these rules already" in response.text
 
 
 async def test_a_charter_whose_polls_only_inform_is_changed_by_consent(world: World) -> None:
@@ -460,8 +460,8 @@ async def test_two_proposals_at_once_do_not_both_open(world: World) -> None:
     request = ana.request(TWO_THIRDS, id="the same")
     first, second = await world.sends(request), await world.sends(request)
     assert text_of(first) == text_of(second)
-    answer = await at_once(world, world.now, ana, "/group charter propose gac-general-agreement")
-    assert "P-1 decides about other rules." in text_of(answer)
+    response = await at_once(world, world.now, ana, "/group charter propose gac-general-agreement")
+    assert "P-1 decides about other rules." in text_of(response)
 
 
 async def test_a_poll_about_rules_shows_them_and_how_it_ended(world: World) -> None:

@@ -1,4 +1,4 @@
-"""The pages about charters say what the charters say today."""
+"""The generated charter documentation matches the presets."""
 
 from __future__ import annotations
 
@@ -13,8 +13,10 @@ GUIDE = make.FOLDER.parent / "guides" / "charters.md"
 
 @each_row("name", presets())
 def test_a_page_says_what_the_charter_says(name: str) -> None:
-    kept = (make.FOLDER / f"{name}.md").read_text(encoding="utf-8")
-    assert kept == make.page(presets()[name]), "to write the pages: .venv/bin/python -m docs.charters.make"
+    committed = (make.FOLDER / f"{name}.md").read_text(encoding="utf-8")
+    assert committed == make.page(presets()[name]), (
+        "to write the pages: .venv/bin/python -m docs.charters.make"
+    )
 
 
 def test_there_is_no_page_of_a_charter_that_is_gone() -> None:

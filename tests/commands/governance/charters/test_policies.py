@@ -1,4 +1,4 @@
-"""A group's own words: three texts, and a glossary."""
+"""A group's participation policy and glossary."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ async def test_who_takes_part_reads_the_terms(world: World) -> None:
     await ana.says('/meet "Monthly call" "in 3 days"')
     assert not (await ben.says('/words set terms:"Mine"')).ok
     assert "200" in (await ana.says(f'/words set terms:"{"x" * 201}"')).text
-    heard = await ana.says('/words set terms:"All is under CC BY 4.0."')
-    assert any(TERMS in post and "Monthly call" in post for post in heard.posts), "the meeting's card"
+    response = await ana.says('/words set terms:"All is under CC BY 4.0."')
+    assert any(TERMS in post and "Monthly call" in post for post in response.posts), "the meeting's card"
     await ana.says('/poll "Adopt?"')
     for line in ("/vote P-1 yes", "/join", "/join government"):
         assert TERMS in (await zoe.says(line)).text, line
@@ -81,7 +81,7 @@ async def test_members_are_asked_and_so_is_who_joins_later(world: World) -> None
 
 
 async def test_gnso_statements_are_renewed_once_a_year(world: World) -> None:
-    """GNSO Operating Procedures, 5.3. A member declares in March 2027, and is asked in March 2028, once."""
+    """GNSO Operating Procedures, 5.3: a statement made in March 2027 gets one renewal request in March 2028."""
     world.stage.clock.move_to(datetime(2027, 3, 10, 12, tzinfo=UTC))
     ana, ben = world.people("ana", "ben")
     for actor, line in (
@@ -93,21 +93,21 @@ async def test_gnso_statements_are_renewed_once_a_year(world: World) -> None:
     ):
         assert (await actor.says(line)).ok, line
 
-    async def asked_until(year: int, month: int) -> int:
-        heard = await world.passes_until(datetime(year, month, 1, tzinfo=UTC))
-        return sum("Is this still right?" in text for text in heard.told("ben"))
+    async def count_renewal_requests(year: int, month: int) -> int:
+        response = await world.passes_until(datetime(year, month, 1, tzinfo=UTC))
+        return sum("Is this still right?" in text for text in response.told("ben"))
 
-    assert await asked_until(2028, 3) == 0
-    assert await asked_until(2028, 4) == 1
+    assert await count_renewal_requests(2028, 3) == 0
+    assert await count_renewal_requests(2028, 4) == 1
     assert f"{SPEAK} “The ministry” Is this still right?" in (await ben.says("/inbox")).text
-    assert await asked_until(2029, 3) == 0, "also without an answer"
-    assert await asked_until(2029, 4) == 1
+    assert await count_renewal_requests(2029, 3) == 0, "also without an answer"
+    assert await count_renewal_requests(2029, 4) == 1
     assert (await ben.presses("Still right")).ok
     assert "still right" not in (await ben.says("/inbox")).text
     assert "Statement of interest confirmed" in (await ana.says("/record show")).text
 
 
-# The glossary
+# Glossary
 
 
 async def test_help_knows_the_words_of_the_group(world: World) -> None:

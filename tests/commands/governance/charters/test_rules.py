@@ -1,4 +1,4 @@
-"""Charters as data: every preset reads, says where each number comes from, and is only ever made stricter."""
+"""Charter data: presets, the source of each rule, file validation, and overrides that can only tighten."""
 
 from __future__ import annotations
 
@@ -32,15 +32,14 @@ each_preset = pytest.mark.parametrize("name", NAMES)
 
 
 def tightened(preset: str, typed: str) -> Charter:
-    """The preset with these overrides."""
     return overridden(presets()[preset], read_overrides(typed), group_rules.canonical, group_rules.loosened)
 
 
 def faults(preset: str, typed: str) -> list[str]:
-    """Why it cannot have them."""
-    with pytest.raises(CommandError) as refused:
+    """Return the error messages for overrides that the preset rejects."""
+    with pytest.raises(CommandError) as raised:
         tightened(preset, typed)
-    return [format_text(fault.text, UserLocale(), PlainMarkup()) for fault in refused.value.faults]
+    return [format_text(error.text, UserLocale(), PlainMarkup()) for error in raised.value.faults]
 
 
 # Presets
@@ -69,17 +68,17 @@ def test_thresholds_are_written_canonically(name: str) -> None:
     charter = presets()[name]
     for terms in (charter.terms, *charter.kinds.values()):
         for term in ("threshold", "group_threshold"):
-            if said := getattr(terms, term):
-                assert group_rules.canonical({"method": "vote", term: said})[term] == said
+            if threshold := getattr(terms, term):
+                assert group_rules.canonical({"method": "vote", term: threshold})[term] == threshold
 
 
 @each_preset
 def test_a_vote_says_of_silence_and_abstention_what_its_threshold_makes_of_them(name: str) -> None:
     charter = presets()[name]
     if charter.terms.methods[0] == "vote" and charter.terms.threshold:
-        of = charter.terms.threshold.partition(" of ")[2]
-        assert (charter.terms.silence is NonResponsePolicy.AGAINST) == (of == "roll")
-        assert (charter.terms.abstention is AbstentionPolicy.AGAINST) == (of in ("roll", "cast"))
+        base = charter.terms.threshold.partition(" of ")[2]
+        assert (charter.terms.silence is NonResponsePolicy.AGAINST) == (base == "roll")
+        assert (charter.terms.abstention is AbstentionPolicy.AGAINST) == (base in ("roll", "cast"))
 
 
 @pytest.mark.parametrize(
@@ -117,7 +116,7 @@ def test_a_kind_with_a_method_of_its_own_is_counted_by_its_own_rules() -> None:
     assert council.of("").ruled("vote")["group_threshold"] == ">1/2 of roll"
 
 
-# Files that cannot be read
+# Invalid files
 
 GOOD: Mapping[str, Any] = {
     "preset": "tea",
@@ -130,7 +129,7 @@ GOOD: Mapping[str, Any] = {
 
 
 @pytest.mark.parametrize(
-    ("key", "value", "named"),
+    ("key", "value", "expected_key"),
     [
         ("title", "", "title"),
         ("silence", "nothing", "silence"),
@@ -149,10 +148,10 @@ GOOD: Mapping[str, Any] = {
         ("notes", [{"text": "Warm the pot."}], "notes"),
     ],
 )
-def test_a_fault_names_the_file_and_the_key(key: str, value: Any, named: str) -> None:
-    with pytest.raises(InvalidCharterError) as bad:
+def test_a_fault_names_the_file_and_the_key(key: str, value: Any, expected_key: str) -> None:
+    with pytest.raises(InvalidCharterError) as raised:
         read({**GOOD, key: value}, "tea.toml")
-    assert (bad.value.file, bad.value.key) == ("tea.toml", named)
+    assert (raised.value.file, raised.value.key) == ("tea.toml", expected_key)
 
 
 @pytest.mark.parametrize("missing", ["title", "methods", "silence", "abstention"])
@@ -162,20 +161,20 @@ def test_what_is_missing_is_named(missing: str) -> None:
 
 
 def test_a_ladder_says_who_rules_with_what_support_and_within_what_time() -> None:
-    steps = [
+    stages = [
         "the chair",
         "the liaison with 3 people",
         "the Council within 14 days",
         "all with 5 people within 1 days",
     ]
-    charter = read({**GOOD, "ladder": {"is": steps, "from": "section 4"}}, "tea.toml")
+    charter = read({**GOOD, "ladder": {"is": stages, "from": "section 4"}}, "tea.toml")
     assert charter.terms.ladder == (
         AppealStage("the chair"),
         AppealStage("the liaison", support=3),
         AppealStage("the Council", timedelta(days=14)),
         AppealStage("all", timedelta(days=1), 5),
     )
-    assert charter.to_json()["ladder"]["is"] == steps
+    assert charter.to_json()["ladder"]["is"] == stages
     with pytest.raises(InvalidCharterError, match="ladder"):
         read({**GOOD, "ladder": {"is": ["the chair within a while"], "from": "section 4"}}, "tea.toml")
 
@@ -216,14 +215,14 @@ def test_overrides_are_read_as_people_type_them() -> None:
     assert read_overrides("houses=2/3 each | 3/4 and 1/2") == (Override("houses", "2/3 each | 3/4 and 1/2"),)
 
 
-@pytest.mark.parametrize("typed", ["", "minimum", "minimum=", "=7 days", "min imum=3 days", "| a=1"])
-def test_what_is_no_override_is_refused(typed: str) -> None:
+@pytest.mark.parametrize("text", ["", "minimum", "minimum=", "=7 days", "min imum=3 days", "| a=1"])
+def test_what_is_no_override_is_refused(text: str) -> None:
     with pytest.raises(ValueError):
-        read_overrides(typed)
+        read_overrides(text)
 
 
 @pytest.mark.parametrize(
-    ("preset", "typed", "wrong"),
+    ("preset", "text", "expected"),
     [
         ("alac-no-objection", "minimum=6 days", LOOSER),
         ("ietf-rough-consensus", "individual.minimum=27 days", LOOSER),
@@ -245,9 +244,9 @@ def test_what_is_no_override_is_refused(typed: str) -> None:
         ("alac-no-objection", "usual=6 days", SHORT),
     ],
 )
-def test_an_override_never_asks_for_less(preset: str, typed: str, wrong: str) -> None:
-    [fault] = faults(preset, typed)
-    assert wrong in fault
+def test_an_override_never_asks_for_less(preset: str, text: str, expected: str) -> None:
+    [message] = faults(preset, text)
+    assert expected in message
 
 
 def test_all_faults_are_told_together() -> None:
@@ -258,35 +257,35 @@ def test_all_faults_are_told_together() -> None:
 
 
 def test_what_is_stricter_is_taken_and_bears_its_source() -> None:
-    made = tightened("roberts-two-thirds", "threshold=3/4 | minimum=10 days | quorum=50%")
-    assert made.terms.threshold == ">=3/4 of voting"
-    assert (made.terms.minimum, made.terms.quorum) == (timedelta(days=10), Fraction(1, 2))
-    assert made.source("minimum") == made.source("threshold") == OVERRIDE
-    assert Charter.from_json(made.to_json()) == made
+    charter = tightened("roberts-two-thirds", "threshold=3/4 | minimum=10 days | quorum=50%")
+    assert charter.terms.threshold == ">=3/4 of voting"
+    assert (charter.terms.minimum, charter.terms.quorum) == (timedelta(days=10), Fraction(1, 2))
+    assert charter.source("minimum") == charter.source("threshold") == OVERRIDE
+    assert Charter.from_json(charter.to_json()) == charter
 
 
 def test_a_longer_minimum_makes_the_usual_time_longer() -> None:
-    made = tightened("alac-no-objection", "minimum=21 days")
-    assert made.terms.usual == timedelta(days=21)
+    charter = tightened("alac-no-objection", "minimum=21 days")
+    assert charter.terms.usual == timedelta(days=21)
 
 
 def test_a_wider_base_changes_what_silence_means() -> None:
-    made = tightened("roberts-two-thirds", "threshold=2/3 of roll")
-    assert (made.terms.silence, made.terms.abstention) == (
+    charter = tightened("roberts-two-thirds", "threshold=2/3 of roll")
+    assert (charter.terms.silence, charter.terms.abstention) == (
         NonResponsePolicy.AGAINST,
         AbstentionPolicy.AGAINST,
     )
-    assert made.source("silence") == OVERRIDE
+    assert charter.source("silence") == OVERRIDE
     assert tightened("roberts-two-thirds", "threshold=3/4").terms.silence is NonResponsePolicy.NOTHING
 
 
 def test_a_group_says_how_much_support_an_appeal_needs() -> None:
     liaison = "the liaison of the chartering organization with 3 people within 10 days"
-    made = tightened("gnso-working-group", f"ladder=the chair, {liaison}")
-    assert made.terms.ladder[1].support == 3
+    charter = tightened("gnso-working-group", f"ladder=the chair, {liaison}")
+    assert charter.terms.ladder[1].support == 3
 
 
 def test_one_kind_can_differ_from_the_others() -> None:
-    made = tightened("ietf-rough-consensus", "last-call.minimum=21 days")
-    assert made.of("last-call").minimum == timedelta(days=21)
-    assert made.terms.minimum is None
+    charter = tightened("ietf-rough-consensus", "last-call.minimum=21 days")
+    assert charter.of("last-call").minimum == timedelta(days=21)
+    assert charter.terms.minimum is None

@@ -1,4 +1,4 @@
-"""What charters ask besides a threshold, as groups live with it: balanced, capped, limited."""
+"""Charter requirements in polls: stakeholder majorities, affiliation caps and majority ratios."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ async def test_each_stakeholder_group_that_votes_needs_a_majority(world: World) 
     await world.restarts()
     await world.passes(days=8)
     passed, against, few = [
-        plain((await actors["ana"].says(f"/poll show P-{each}")).text) for each in (1, 2, 3)
+        plain((await actors["ana"].says(f"/poll show P-{number}")).text) for number in (1, 2, 3)
     ]
     assert "Passed. Yes: 6. No: 1." in passed
     assert "Did not pass. Yes: 7. No: 1. No majority in private sector." in against
@@ -46,7 +46,7 @@ async def test_nobody_gets_round_the_rule_by_answers_of_their_own(world: World, 
 
 async def test_consent_needs_somebody_who_agrees(world: World) -> None:
     actors = await tea(world, "consent")
-    for name in ("ana", "dan"):  # Members ask, too.
+    for name in ("ana", "dan"):  # Ordinary members can open polls too.
         assert (await actors[name].says(f'/poll open "Does {name} adopt?"')).ok
     assert (await actors["ben"].says("/poll vote P-1 agree")).ok
     for poll, name in (("P-1", "dan"), ("P-2", "dan"), ("P-2", "ben")):
@@ -57,7 +57,7 @@ async def test_consent_needs_somebody_who_agrees(world: World) -> None:
 
 
 async def test_one_organisation_has_one_vote(world: World) -> None:
-    """Two ballots of Leaf against one of its own; it counts once, whoever comes first."""
+    """Leaf's members vote two to one, which counts as one yes in any order."""
     actors = await tea(world, "w3c-vote")
     for number, order in ((1, "cleo carl cora"), (2, "cora carl cleo")):
         assert (await actors["ana"].says(f'/poll open "Adopt {number}?"')).ok
@@ -80,48 +80,48 @@ async def test_an_affiliation_that_is_divided_counts_for_nothing(world: World) -
     assert "Did not pass." in shown
 
 
-# What is refused
+# Incompatible settings
 
 
 async def test_affiliations_and_secrets_do_not_go_together(world: World) -> None:
     actors = await tea(world, "w3c-vote")
-    heard = await actors["ana"].says('/poll open "Adopt?" secret:yes')
-    assert heard.why is ErrorCode.MALFORMED
+    response = await actors["ana"].says('/poll open "Adopt?" secret:yes')
+    assert response.why is ErrorCode.MALFORMED
     assert (
         "Your rules limit the votes of each organisation (section 5.2.3: one organisation, one vote)"
-        in plain(heard.text)
+        in plain(response.text)
     )
-    heard = await actors["ana"].says('/group charter propose w3c-vote overrides:"visibility=secret"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert "no poll could be secret, as visibility=secret asks" in plain(heard.text)
+    response = await actors["ana"].says('/group charter propose w3c-vote overrides:"visibility=secret"')
+    assert response.why is ErrorCode.CONFLICT
+    assert "no poll could be secret, as visibility=secret asks" in plain(response.text)
 
 
 async def test_no_charter_makes_polls_by_consent_secret(world: World) -> None:
     actors = await tea(world, "roberts-majority")
-    heard = await actors["ana"].says(
+    response = await actors["ana"].says(
         '/group charter propose sociocratic-consent overrides:"visibility=secret"'
     )
-    assert heard.why is ErrorCode.CONFLICT
-    assert "no poll could be secret" in plain(heard.text)
+    assert response.why is ErrorCode.CONFLICT
+    assert "no poll could be secret" in plain(response.text)
 
 
-# A majority ratio, as Debian asks
+# Majority ratios, as in Debian
 
 EIGHT = "ana ben bob cleo cid dan dora eva"
 
 
 async def ranks(world: World, actors: dict[str, Actor], poll: str, against: str) -> str:
-    """Eight vote: those `against` prefer the default option."""
+    """Cast eight ballots and return the result. Those named in `against` prefer the default option."""
     for name in EIGHT.split():
         choice = "2 > 1" if name in against.split() else "1 > 2"
-        heard = await actors[name].says(f'/poll vote {poll} "{choice}"')
-        assert heard.ok, heard.text
+        response = await actors[name].says(f'/poll vote {poll} "{choice}"')
+        assert response.ok, response.text
     await world.passes(days=15)
     return plain((await actors["ana"].says(f"/poll show {poll}")).text)
 
 
 async def test_foundation_documents_need_three_to_one(world: World) -> None:
-    """Six to two is three to one; five to three is not, and two options alone decide nothing else."""
+    """Six to two meets the ratio, and five to three does not."""
     actors = await tea(world, "debian-resolution")
     resolution = '/poll open "Amend it?" options:"Amend | None of the above" kind:foundation'
     await actors["ana"].says(resolution)
@@ -135,30 +135,32 @@ async def test_a_poll_may_ask_for_a_ratio(world: World) -> None:
     actors = await tea(world, "debian-resolution")
     resolution = '/poll open "Amend it?" options:"Amend | None of the above"'
     assert (await actors["ana"].says(f"{resolution} threshold:2:1")).ok
-    heard = await actors["ana"].says(f"{resolution} kind:foundation threshold:2:1")
-    assert heard.why is ErrorCode.MALFORMED
-    assert "Your rules ask for 3:1" in plain(heard.text)
+    response = await actors["ana"].says(f"{resolution} kind:foundation threshold:2:1")
+    assert response.why is ErrorCode.MALFORMED
+    assert "Your rules ask for 3:1" in plain(response.text)
 
 
 @pytest.mark.parametrize("rule", ["", " rule:irv"])
 async def test_a_ratio_is_held_against_a_default_option_only(world: World, rule: str) -> None:
     actors = await tea(world, "roberts-majority")
-    heard = await actors["ana"].says(f'/poll open "Who?" method:ranked options:"A | B" threshold:3:1{rule}')
-    assert heard.why is ErrorCode.MALFORMED
-    assert "A ratio compares with the last answer" in plain(heard.text)
+    response = await actors["ana"].says(
+        f'/poll open "Who?" method:ranked options:"A | B" threshold:3:1{rule}'
+    )
+    assert response.why is ErrorCode.MALFORMED
+    assert "A ratio compares with the last answer" in plain(response.text)
     ranked = '/poll open "Who?" method:ranked options:"A | B" rule:debian'
     assert (await actors["ana"].says(f"{ranked} threshold:3:1")).ok
     for threshold in ("3:1", '"2/3 each | 3/4 and 1/2"'):
-        heard = await actors["ana"].says(f'/poll open "Adopt?" threshold:{threshold}')
-        assert heard.why is ErrorCode.MALFORMED
-        assert "Write one fraction, such as 2/3." in plain(heard.text)
+        response = await actors["ana"].says(f'/poll open "Adopt?" threshold:{threshold}')
+        assert response.why is ErrorCode.MALFORMED
+        assert "Write one fraction, such as 2/3." in plain(response.text)
 
 
 async def test_what_could_never_pass_is_not_opened(world: World) -> None:
     actors = await tea(world, 'roberts-majority overrides:"least=11"')
-    heard = await actors["ana"].says('/poll open "Adopt?"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert "11 people must agree, and 10 can vote" in plain(heard.text)
+    response = await actors["ana"].says('/poll open "Adopt?"')
+    assert response.why is ErrorCode.CONFLICT
+    assert "11 people must agree, and 10 can vote" in plain(response.text)
 
 
 async def test_a_group_may_cap_affiliations_under_any_charter(world: World) -> None:
@@ -170,7 +172,7 @@ async def test_a_group_may_cap_affiliations_under_any_charter(world: World) -> N
     assert "Did not pass. Yes: 2. No: 0. Yes needed: 3." in shown
 
 
-# A group that begins
+# New groups
 
 
 async def test_who_joins_before_the_first_poll_has_closed_can_vote_on_what_is_open(world: World) -> None:
@@ -194,8 +196,8 @@ async def test_a_poll_can_ask_for_votes_from_several_stakeholder_groups(world: W
     assert "At least 3 groups must vote." in (await people[0].says("/poll P-1")).text
     for actor in people[:2]:
         await actor.presses("Yes", on="P-1")
-    heard = await world.passes(days=4)
-    assert "2 stakeholder groups voted, 3 were needed." in heard.outcome()
+    response = await world.passes(days=4)
+    assert "2 stakeholder groups voted, 3 were needed." in response.outcome()
 
 
 async def test_a_poll_cannot_ask_for_fewer_stakeholder_groups_than_the_rules(world: World) -> None:

@@ -1,4 +1,4 @@
-"""The presets of ITU, WIPO and the UN General Assembly give the published outcomes."""
+"""The ITU, WIPO and UN General Assembly presets reproduce published outcomes."""
 
 from __future__ import annotations
 

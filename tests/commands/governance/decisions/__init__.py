@@ -1,0 +1,1 @@
+"""Tests of decisions, appeals and implementation status."""

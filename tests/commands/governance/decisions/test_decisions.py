@@ -1,4 +1,4 @@
-"""What comes of a poll: a decision at once, or an outcome that a person declares; and what follows."""
+"""Decisions: made by vote or determined by a facilitator, then challenged, appealed or superseded."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def card(world: World) -> str:
     return text_of(Reply(world.card("P-1").blocks))
 
 
-# The votes decide
+# Decided by vote
 
 
 async def test_what_passes_is_a_decision_at_once(world: World) -> None:
@@ -71,13 +71,13 @@ async def test_it_is_reviewed(world: World) -> None:
     assert "Review this decision: Adopt?" in (await ana.whispers("/me")).text
 
 
-# A person declares the outcome
+# Determined by a facilitator
 
 
 async def test_the_only_chair_may_declare_the_outcome_of_their_own_call(world: World) -> None:
-    """RFC 2418, ripe-781, the GNSO and the W3C leave it to the chair."""
-    for place, rules in enumerate((IETF, GNSO, W3C, "ripe-pdp")):
-        name, channel = f"Group {place}", f"#group{place}"
+    """RFC 2418, ripe-781, the GNSO and the W3C leave the determination to the chair."""
+    for number, rules in enumerate((IETF, GNSO, W3C, "ripe-pdp")):
+        name, channel = f"Group {number}", f"#group{number}"
         ana = world.person("ana")
         await ana.says(f'/group create "{name}"', channel)
         await ana.says("/member join government", channel)
@@ -85,13 +85,13 @@ async def test_the_only_chair_may_declare_the_outcome_of_their_own_call(world: W
         await ana.says('/poll open "Adopt?" closes:"in 28 days"', channel)
         yes = "live" if rules in (IETF, "ripe-pdp") else "agree"
         assert (await ana.says(f"/vote P-1 {yes}", channel)).ok
-        heard = await world.passes(days=28)
-        said = "".join(heard.posts)
-        assert "Passed" not in said, (rules, said)
-        assert "Did not pass" not in said, (rules, said)
+        response = await world.passes(days=28)
+        posts = "".join(response.posts)
+        assert "Passed" not in posts, (rules, posts)
+        assert "Did not pass" not in posts, (rules, posts)
         outcome = "rough consensus" if yes == "live" else "consensus"
-        heard = await ana.says(f'/outcome P-1 "{outcome}" "Nobody is against it"', channel)
-        assert heard.ok, (rules, heard.text)
+        response = await ana.says(f'/outcome P-1 "{outcome}" "Nobody is against it"', channel)
+        assert response.ok, (rules, response.text)
 
 
 async def test_elsewhere_a_neutral_facilitator_does(world: World) -> None:
@@ -114,9 +114,9 @@ async def test_elsewhere_a_neutral_facilitator_does(world: World) -> None:
 
 async def test_an_outcome_has_to_fit_votes_and_objections(world: World) -> None:
     ana, *_ = await closed(world, IETF, ben="live", dan='object reason:"No budget"')
-    heard = await declares(ana, "rough consensus")
-    assert heard.why is ErrorCode.MALFORMED
-    assert "“Rough consensus” does not fit. An objection has no answer yet." in heard.text
+    response = await declares(ana, "rough consensus")
+    assert response.why is ErrorCode.MALFORMED
+    assert "“Rough consensus” does not fit. An objection has no answer yet." in response.text
     assert "“sugar” is not an outcome here." in (await declares(ana, "sugar")).text
     assert await ana.wonders("decision determine", "designation", poll="P-1") == ["no rough consensus"]
     await ana.says('/object O-1 answer "Page 4" stays')
@@ -126,15 +126,15 @@ async def test_an_outcome_has_to_fit_votes_and_objections(world: World) -> None:
 
 
 async def test_who_supports_an_objection_and_keeps_silent_is_not_in_favour(world: World) -> None:
-    """Silence counts as agreement here, but not of those who object."""
+    """Silence counts as agreement under the GNSO charter, except from those who support an objection."""
     ana, *people = await closed(world, GNSO)
     await ana.says('/call "Again?" closes:"in 3 days"')
     await people[2].says('/object P-2 "No budget"')
     for actor in (people[0], people[1], people[3]):
         await actor.says("/object O-1 support")
     await world.passes(days=3)
-    heard = await ana.says('/outcome P-2 consensus "Nobody else said anything"')
-    assert "No more are for it than against it." in heard.text
+    response = await ana.says('/outcome P-2 consensus "Nobody else said anything"')
+    assert "No more are for it than against it." in response.text
 
 
 async def test_a_hum_on_several_answers_ends_in_one_of_them(world: World) -> None:
@@ -144,8 +144,8 @@ async def test_a_hum_on_several_answers_ends_in_one_of_them(world: World) -> Non
     for actor in (ana, ben):
         assert (await actor.says("/vote P-1 loud none")).ok
     await world.passes(days=14)
-    heard = await ana.says('/outcome P-1 "rough consensus" "It is smaller."')
-    assert heard.text.startswith("What does it mean?"), heard.text
+    response = await ana.says('/outcome P-1 "rough consensus" "It is smaller."')
+    assert response.text.startswith("What does it mean?"), response.text
     assert (await ana.presses("CBOR")).ok
     assert "Rough consensus for CBOR. Declared by ana." in card(world)
     assert "D-1 Which encoding? Rough consensus for CBOR." in (await ben.says("/decision list")).text
@@ -160,13 +160,13 @@ async def test_an_outcome_says_if_the_proposal_is_adopted(world: World) -> None:
     assert (await declares(ana, "dissent", "adopted")).ok
     assert "Adopted, with dissent. Declared by ana." in card(world)
     await world.person("dan").says('/decision challenge D-1 "Money"')
-    heard = await ana.says('/decision answer D-1 "You are right" means:"not adopted"')
-    assert heard.text.startswith("Changed: Not adopted (Dissent).")
-    assert [each["adopted"] for each in await facts(world, "decision.answered")] == ["no"]
+    response = await ana.says('/decision answer D-1 "You are right" means:"not adopted"')
+    assert response.text.startswith("Changed: Not adopted (Dissent).")
+    assert [entry["adopted"] for entry in await facts(world, "decision.answered")] == ["no"]
 
 
 async def test_a_casting_vote_is_a_declared_outcome(world: World) -> None:
-    """Debian's rule leaves a tie to the person who has it."""
+    """Debian's rule leaves a tie to the holder of the casting vote."""
     actors = await four(world)
     ana = actors[0]
     await ana.says('/poll open "Where?" options:"Lima | Nairobi | Neither" method:ranked rule:debian')
@@ -175,26 +175,26 @@ async def test_a_casting_vote_is_a_declared_outcome(world: World) -> None:
     await world.passes(days=7)
     assert "Tie. Lima, Nairobi. ana decides by Tue 15 Dec" in card(world)
     assert "Lima and Nairobi tie. You have the casting vote." in (await ana.says("/inbox")).text
-    heard = await ana.says('/outcome P-1 Nairobi "We were in Lima last year"')
-    assert heard.ok, heard.text
+    response = await ana.says('/outcome P-1 Nairobi "We were in Lima last year"')
+    assert response.ok, response.text
     assert "Nairobi. Declared by ana." in card(world)
 
 
-# It is challenged
+# Challenges and appeals
 
 
 async def test_the_whole_way_of_the_ietf(world: World) -> None:
-    """Chairs, area director, IESG, IAB: one person can appeal, and each step is written down."""
+    """One member can appeal from the chairs to the area director, the IESG and the IAB."""
     ana, ben, cleo, dan, eve = await declared(world, IETF, "rough consensus")
     assert "Challenge the outcome first." in (await dan.says('/decision appeal D-1 "No"')).text
-    heard = await dan.says('/decision challenge D-1 "Page 4 names no money"')
-    assert heard.text == "Challenged. ana is asked to answer by Tue 5 Jan 2027, 09:00."
+    response = await dan.says('/decision challenge D-1 "Page 4 names no money"')
+    assert response.text == "Challenged. ana is asked to answer by Tue 5 Jan 2027, 09:00."
     assert "ana answers this challenge." in (await ben.says('/decision answer D-1 "Yes"')).text
     await world.restarts()
     assert (await ana.says('/decision answer D-1 "It names the fund"')).ok
     for body in ("The area director", "The IESG", "The IAB"):
-        heard = await dan.says('/decision appeal D-1 "Find the money first"')
-        assert heard.text.startswith(f"Appealed. {body} decides by"), heard.text
+        response = await dan.says('/decision appeal D-1 "Find the money first"')
+        assert response.text.startswith(f"Appealed. {body} decides by"), response.text
         for actor in (ana, dan, eve):
             assert (await actor.says('/decision rule D-1 confirmed "Yes"')).why is ErrorCode.NOT_ALLOWED
         assert (await cleo.says(f'/decision rule D-1 confirmed "{body} finds no error"')).ok
@@ -206,9 +206,9 @@ async def test_the_whole_way_of_the_ietf(world: World) -> None:
 async def test_too_late_names_the_rule(world: World) -> None:
     _, _, _, dan, _ = await declared(world, IETF, "rough consensus")
     await world.passes(days=100)
-    heard = await dan.says('/decision challenge D-1 "Page 4 names no money"')
-    assert heard.why is ErrorCode.CONFLICT
-    assert heard.text == (
+    response = await dan.says('/decision challenge D-1 "Page 4 names no money"')
+    assert response.why is ErrorCode.CONFLICT
+    assert response.text == (
         "Too late: this was possible until Mon 1 Mar, 09:00"
         " (RFC 2026 section 6.5.4: within two months of public knowledge)."
     )
@@ -218,10 +218,10 @@ async def test_the_answer_can_be_another_outcome(world: World) -> None:
     ana, _, _, dan, _ = await declared(world, GNSO, "consensus")
     await dan.says('/decision challenge D-1 "One of five is many"')
     assert "Consensus, but challenged." in (await ana.says("/digest now")).text
-    heard = await ana.says('/decision answer D-1 "Right" designation:"strong support" means:adopted')
-    now = "Adopted (Strong support but significant opposition)"
-    assert heard.text == f"Changed: {now}. dan can accept or appeal."
-    assert f"{now}. Changed after a challenge." in card(world)
+    response = await ana.says('/decision answer D-1 "Right" designation:"strong support" means:adopted')
+    new_outcome = "Adopted (Strong support but significant opposition)"
+    assert response.text == f"Changed: {new_outcome}. dan can accept or appeal."
+    assert f"{new_outcome}. Changed after a challenge." in card(world)
     assert "Right" in (await world.person("eve").says("/poll P-1")).text
     assert "ana changed the outcome: Adopt?\nRight" in (await dan.whispers("/me")).text
     assert (await dan.says("/decision accept D-1")).text == "Accepted. Thank you."
@@ -235,8 +235,8 @@ async def test_an_appeal_in_the_gnso_needs_support(world: World) -> None:
     ana, ben, cleo, dan, eve = await declared(world, GNSO, "consensus")
     await dan.says('/decision challenge D-1 "Money"')
     await ana.says('/decision answer D-1 "Enough"')
-    heard = await dan.says('/decision appeal D-1 "Not enough"')
-    assert heard.text == "Appealed. 2 more members have to support it."
+    response = await dan.says('/decision appeal D-1 "Not enough"')
+    assert response.text == "Appealed. 2 more members have to support it."
     assert "dan appeals. 1 of 3 supporters." in card(world)
     assert "No appeal waits" in (await cleo.says('/decision rule D-1 confirmed "Early"')).text
     assert (await eve.says("/decision sign D-1")).text == "2 of 3 supporters."
@@ -297,9 +297,9 @@ async def test_an_appeal_goes_on_where_no_facilitator_is_neutral(world: World) -
     await ana.says('/outcome P-1 rough "Nobody objects."')
     await cleo.says('/outcome P-1 challenge "It has no author."')
     await ana.says('/decision answer D-1 "It has one."')
-    heard = await cleo.says('/outcome P-1 appeal "Wait."')
-    assert "The area director decides by" in heard.text
-    assert "No facilitator is neutral, so ana can appoint one." in heard.text
+    response = await cleo.says('/outcome P-1 appeal "Wait."')
+    assert "The area director decides by" in response.text
+    assert "No facilitator is neutral, so ana can appoint one." in response.text
     assert "Appoint facilitator" in (await ana.says("/inbox")).text
     await world.passes(days=8)
     assert "Nobody has decided your appeal: Publish?" in (await cleo.says("/inbox")).text

@@ -1,4 +1,4 @@
-"""What was decided is carried out, or somebody says why not."""
+"""Tracking the implementation of a decision and of its items."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from tests.support.scenarios.consensus_group import GNSO, declared
 
 async def test_thirty_parts_in_one_line(world: World) -> None:
     ana, ben, _ = await adopted(world)
-    heard = await ana.says('/decision status D-1 "done = 16 to 18, 30 | under way = others"')
-    assert "4 done: 16–18, 30\n26 under way: 1–15, 19–29" in heard.text
+    response = await ana.says('/decision status D-1 "done = 16 to 18, 30 | under way = others"')
+    assert "4 done: 16–18, 30\n26 under way: 1–15, 19–29" in response.text
     assert "4 done: 16–18, 30" in (await ben.says("/poll P-1")).text
     assert "Passed. 4 done, 26 under way." in (await ben.says("/decision list")).text
     assert not (await ben.says("/decision status D-1 done")).ok
 
-    heard = await ana.says('/decision status D-1 "done = 1 | stopped = others"')
-    assert "5 done: 1, 16–18, 30\n25 stopped" in heard.text, "what is done stays done"
+    response = await ana.says('/decision status D-1 "done = 1 | stopped = others"')
+    assert "5 done: 1, 16–18, 30\n25 stopped" in response.text, "what is done stays done"
     assert "4 done: 16–18, 30\n26 under way" in (await ana.presses("Undo")).text
 
     await ana.says('/decision status P-1.3 "passed on" "To the council"')
@@ -37,13 +37,13 @@ async def test_thirty_parts_in_one_window(world: World) -> None:
     await ana.presses("Follow-up")
     form = world.answer
     assert isinstance(form, Form)
-    for wrong, why in (("2, 99", "There is no part 99 here."), ("4", "Part 4 was not adopted.")):
-        assert why in (await ana.fills(form, **{"state done=": wrong})).text
+    for invalid, message in (("2, 99", "There is no part 99 here."), ("4", "Part 4 was not adopted.")):
+        assert message in (await ana.fills(form, **{"state done=": invalid})).text
     assert "part 2 twice" in (await ana.fills(form, **{"state done=": "2", "state stopped=": "1-3"})).text
-    given = {"state done=": "1 to 6", "state under-way=": "others", "note": "The board has agreed."}
+    values = {"state done=": "1 to 6", "state under-way=": "others", "note": "The board has agreed."}
     assert (
         "5 done: 1–3, 5, 6\n24 under way: 7–30\nThe board has agreed."
-        in (await ana.fills(form, **given)).text
+        in (await ana.fills(form, **values)).text
     )
 
 
@@ -82,8 +82,8 @@ async def test_actions_speak_for_themselves(world: World) -> None:
 async def test_the_facilitator_is_asked_each_quarter_while_parts_are_open(world: World) -> None:
     ana, ben, _ = await adopted(world, range(1, 4))
     assert any(
-        "3 parts have not started. What changed?" in each
-        for each in (await world.passes(days=95)).told("ana")
+        "3 parts have not started. What changed?" in message
+        for message in (await world.passes(days=95)).told("ana")
     )
     await ana.says('/decision status D-1 "done = 1 | under way = others"')
     await world.passes(days=90)
@@ -93,7 +93,7 @@ async def test_the_facilitator_is_asked_each_quarter_while_parts_are_open(world:
     assert "2 parts are under way. What changed?" in (await ana.says("/inbox")).text
     assert "1 done: 1" in (await ana.presses("Nothing new")).text
     assert "What changed?" not in (await ana.says("/inbox")).text
-    assert any("What changed?" in each for each in (await world.passes(days=95)).told("ana"))
+    assert any("What changed?" in message for message in (await world.passes(days=95)).told("ana"))
     await ana.says("/decision status D-1 done")
     await world.passes(days=95)
     assert "What changed?" not in (await ana.says("/inbox")).text
@@ -123,7 +123,7 @@ async def test_an_old_record_has_entries_on_single_parts(world: World) -> None:
     _, ben, _ = await adopted(world, range(1, 4))
     await world.passes(days=40)
 
-    async def was_said(subject: str, state: str) -> str:
+    async def record_status(subject: str, state: str) -> str:
         await world.app.store.write(
             lambda tx: audit.append_entry(
                 tx, 1, UPDATED, world.now, by=1, subject=subject, facts={"state": state}
@@ -131,6 +131,6 @@ async def test_an_old_record_has_entries_on_single_parts(world: World) -> None:
         )
         return (await ben.says("/decision D-1")).text
 
-    assert "1 passed on: 2\n2 not started: 1, 3" in await was_said("D-1.2", "reported-back")
+    assert "1 passed on: 2\n2 not started: 1, 3" in await record_status("D-1.2", "reported-back")
     assert "Their parts: 1 passed on, 2 not started." in (await ben.says("/report 2027")).text
-    assert "3 done: 1–3" in await was_said("D-1", "done")
+    assert "3 done: 1–3" in await record_status("D-1", "done")

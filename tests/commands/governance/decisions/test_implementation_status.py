@@ -1,4 +1,4 @@
-"""Only facilitators close a recommendation, and a decision is implemented only if all of it is."""
+"""Implementation status: only facilitators close an item, and a decision is done only if all items are."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ async def test_status_survives_action_items(world: World) -> None:
 
 async def test_partly_implemented(world: World) -> None:
     ana, *_ = await adopted(world, (1, 2, 3, 4, 5))
-    for typed in ("partly implemented", "partly-implemented", "partly-implemented = 1"):
-        await refuse(ana, f'/decision status D-1 state:"{typed}"')
+    for status in ("partly implemented", "partly-implemented", "partly-implemented = 1"):
+        await refuse(ana, f'/decision status D-1 state:"{status}"')
     assert "Partly implemented" in await read(ana, '/decision status D-1 "done = 1 | stopped = others"')
     assert "1 partly implemented" in await read(ana, '/report "this quarter"')
     assert "Partly implemented: 1 done, 4 stopped." in await read(ana, "/decision list")
@@ -38,7 +38,7 @@ async def test_partly_implemented(world: World) -> None:
 
 @played_once
 async def superseded(world: World) -> list[Actor]:
-    """Replace D-1 while Ben has an action item for it and one for a part."""
+    """Supersede D-1 while Ben has one action item for the decision and one for its second item."""
     ana, *_ = people = await adopted(world, (1, 2))
     await accept(ana, '/poll "A better plan?" closes:"in 1 hour"')
     await cast("P-2", "yes", *people)

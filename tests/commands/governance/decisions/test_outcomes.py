@@ -1,4 +1,4 @@
-"""What became of a question, in stories that once told it wrong."""
+"""Regression scenarios for how outcomes are reported on cards, in lists and in minutes."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ PARTS = 'parts:"1 Purpose | 2 Costs | 3 Review"'
 
 async def does(who: Actor, *lines: str) -> None:
     for line in lines:
-        heard = await who.says(line)
-        assert heard.ok, f"{line}: {heard.text}"
+        response = await who.says(line)
+        assert response.ok, f"{line}: {response.text}"
 
 
 async def reads(who: Actor, line: str) -> str:
@@ -31,13 +31,13 @@ async def page(who: Actor, line: str) -> str:
 
 @played_once
 async def report(world: World) -> list[Actor]:
-    """P-1 has three parts, and has closed under the rules of the GNSO. Dan objected to part 2. Ben is neutral."""
+    """Close a three-item call under the GNSO charter. Dan has objected to item 2, and Ben is neutral."""
     actors = await seated(world, ana=GOVERNMENT, ben=TECHNICAL, cleo=PRIVATE, dan=CIVIL, eve=CIVIL)
     ana, ben, cleo, dan, eve = actors
     await does(ana, "/member role @ben facilitator", f"/group charter propose {GNSO}")
     await does(ana, f'/call "Adopt the report" {PARTS} closes:"in 28 days"')
-    for who in (ben, cleo, dan, eve):
-        await does(who, "/vote P-1 agree")
+    for actor in (ben, cleo, dan, eve):
+        await does(actor, "/vote P-1 agree")
     await does(dan, '/object P-1.2 "Too dear"')
     await does(ana, '/objection answer O-1 "It is worth it" stays')
     await world.passes(days=28)
@@ -47,11 +47,11 @@ async def report(world: World) -> list[Actor]:
 async def test_a_report_with_a_rejected_part_is_not_adopted_as_a_whole(world: World) -> None:
     ana, ben, cleo, dan = await four(world)
     await does(ana, f'/poll open "Adopt the report" {PARTS}')
-    for who in (ben, cleo, dan):
-        await does(who, '/vote P-1 "yes 1, 3, no 2"')
-    told = "2 of 3 passed. Passed: 1 and 3. Did not pass: 2."
-    assert (await world.passes(days=7)).outcome() == told
-    minutes = f"The group was asked: “Adopt the report.” {told} 3 of 4 members voted."
+    for actor in (ben, cleo, dan):
+        await does(actor, '/vote P-1 "yes 1, 3, no 2"')
+    expected = "2 of 3 passed. Passed: 1 and 3. Did not pass: 2."
+    assert (await world.passes(days=7)).outcome() == expected
+    minutes = f"The group was asked: “Adopt the report.” {expected} 3 of 4 members voted."
     assert (await reads(ben, "/poll P-1 minutes")).endswith(minutes)
     shown = await page(ben, "/decision show D-1")
     assert "2 of 3 passed 8 December 2026. Passed: 1 and 3. Did not pass: 2." in shown
@@ -61,8 +61,8 @@ async def test_a_report_with_a_rejected_part_is_not_adopted_as_a_whole(world: Wo
 async def test_a_cancelled_part_is_no_decision_whatever_was_voted(world: World) -> None:
     ana, ben, cleo, dan = await four(world)
     await does(ana, f'/poll open "Adopt the report" {PARTS}')
-    for who in (ben, cleo, dan):
-        await does(who, "/vote P-1 yes")
+    for actor in (ben, cleo, dan):
+        await does(actor, "/vote P-1 yes")
     await does(ana, '/poll withdraw P-1.2 "It comes next year"')
     assert (await world.passes(days=7)).outcome() == "2 of 3 passed. Passed: 1 and 3. Cancelled: 2."
     assert "2 Costs: Cancelled" in await reads(ben, "/poll P-1")
@@ -75,16 +75,16 @@ async def test_the_chair_reads_the_turnout_of_a_whole_and_lists_name_its_levels(
     ana, ben, *_ = await report(world)
     assert "Adopt the report 4 of 5 voted." in await reads(ana, "/outcome")
     await does(ana, '/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
-    told = "Adopt the report. 3 of 3 passed. Full consensus: 1 and 3. Consensus: 2."
-    assert told in await reads(ben, "/decision list")
+    expected = "Adopt the report. 3 of 3 passed. Full consensus: 1 and 3. Consensus: 2."
+    assert expected in await reads(ben, "/decision list")
     assert (await page(ben, "/poll P-1")).count("All was weighed") == 1, "below the whole, and at no part"
 
 
 async def test_who_agreed_and_supports_an_objection_is_taken_off_once(world: World) -> None:
     ana, ben, cleo, dan = await four(world)
     await does(ana, f"/group charter propose {GNSO}", '/poll open "Adopt?" closes:"in 28 days"')
-    for who in (ana, ben, cleo):
-        await does(who, "/vote P-1 agree")
+    for actor in (ana, ben, cleo):
+        await does(actor, "/vote P-1 agree")
     await does(dan, '/object P-1 "Too dear"')
     await does(cleo, "/objection support O-1")
     await world.passes(days=28)
@@ -100,9 +100,9 @@ async def test_a_challenged_part_changes_alone_and_the_whole_keeps_its_reasons(w
     changed = await ana.says('/decision answer D-1.2 "Dan is right" designation:divergence')
     assert changed.outcome().startswith("2 of 3 passed. Full consensus: 1 and 3. Divergence: 2.")
     assert changed.post() == "✗ Divergence: P-1.2 Costs"
-    whole = await reads(ben, "/decision show D-1")
-    assert "All was weighed" in whole
-    assert "Dan is right" not in whole
+    details = await reads(ben, "/decision show D-1")
+    assert "All was weighed" in details
+    assert "Dan is right" not in details
 
 
 async def test_parts_that_are_declared_one_by_one_give_the_whole_no_reasons(world: World) -> None:
@@ -110,9 +110,9 @@ async def test_parts_that_are_declared_one_by_one_give_the_whole_no_reasons(worl
     await does(ana, '/outcome P-1.1 "full consensus" "First"', '/outcome P-1.3 "full consensus" "Third"')
     last = await ana.says('/outcome P-1.2 consensus "Only about costs"')
     assert last.post() == "✓ 3 of 3 passed: Adopt the report"
-    whole = await reads(ben, "/decision show D-1")
-    assert "Only about costs" not in whole
-    assert "erased" not in whole
+    details = await reads(ben, "/decision show D-1")
+    assert "Only about costs" not in details
+    assert "erased" not in details
 
 
 async def test_the_parts_of_a_replaced_decision_cannot_be_contested(world: World) -> None:
@@ -120,8 +120,8 @@ async def test_the_parts_of_a_replaced_decision_cannot_be_contested(world: World
     await does(ana, '/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
     await does(ana, '/call "Adopt the new report" closes:"in 28 days"')
     await does(dan, '/decision challenge D-1.2 "Wrong"')
-    for who in (ben, cleo, eve):
-        await does(who, "/vote P-2 agree")
+    for actor in (ben, cleo, eve):
+        await does(actor, "/vote P-2 agree")
     await world.passes(days=28)
     await does(ana, '/outcome P-2 "full consensus" "All agree"')
     assert "has to be answered first" in await reads(ana, "/decision supersede D-1 by:D-2")
@@ -140,8 +140,8 @@ async def test_the_parts_of_a_replaced_decision_cannot_be_contested(world: World
 async def test_what_was_set_aside_stays_so_until_it_is_declared_again(world: World) -> None:
     ana, ben, _, dan, eve = await declared(world, IETF, "rough consensus")
     await world.passes(days=8)
-    for who in (dan, eve):
-        await does(who, '/decision challenge D-1 "Wrong"')
+    for actor in (dan, eve):
+        await does(actor, '/decision challenge D-1 "Wrong"')
     await does(ana, '/decision answer D-1 "It is right"')
     appealed = await dan.says('/decision appeal D-1 "Ask others"')
     assert appealed.outcome().startswith("Rough consensus, but appealed. dan appeals.")
@@ -160,8 +160,8 @@ async def test_a_decision_is_replaced_only_while_the_later_one_is_adopted(world:
     ana, ben, cleo, dan, eve = await report(world)
     await does(ana, '/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
     await does(ana, '/call "Adopt the new report" closes:"in 28 days"')
-    for who in (ben, cleo, eve):
-        await does(who, "/vote P-2 agree")
+    for actor in (ben, cleo, eve):
+        await does(actor, "/vote P-2 agree")
     await does(dan, '/object P-2 "Worse"')
     await does(ana, '/objection answer O-2 "Better" stays')
     await world.passes(days=28)
@@ -178,8 +178,8 @@ async def test_a_decision_is_replaced_only_while_the_later_one_is_adopted(world:
 
 async def test_an_appeal_goes_on_when_somebody_else_accepts_the_answer(world: World) -> None:
     ana, ben, _, dan, eve = await declared(world, IETF, "rough consensus")
-    for who in (dan, eve):
-        await does(who, '/decision challenge D-1 "Wrong"')
+    for actor in (dan, eve):
+        await does(actor, '/decision challenge D-1 "Wrong"')
     await does(ana, '/decision answer D-1 "It is right"')
     await does(dan, '/decision appeal D-1 "Ask others"')
     await does(eve, "/decision accept D-1")
@@ -190,8 +190,8 @@ async def test_an_appeal_goes_on_when_somebody_else_accepts_the_answer(world: Wo
 async def test_new_rules_are_decided_by_votes_alone(world: World) -> None:
     ana, *others = await closed(world, IETF, ana="live", ben="live", cleo="live")
     await does(ana, "/group charter propose majority")
-    for who in others:
-        assert any([(await who.says(f"/vote P-2 {vote}")).ok for vote in ("yes", "agree")])
+    for actor in others:
+        assert any([(await actor.says(f"/vote P-2 {vote}")).ok for vote in ("yes", "agree")])
     assert (await world.passes(days=28)).outcome().startswith("Passed.")
 
 
@@ -201,14 +201,14 @@ async def test_a_meeting_has_decided_only_what_has_passed(world: World) -> None:
     await world.passes(hours=1)
     await does(ana, "/meeting come here", '/meeting decide "Plant trees"', '/meeting decide "Sell the hall"')
     assert "came. 2 proposals." in " ".join((await ana.says("/meeting take end")).posts)
-    for who in (ben, cleo):
-        await does(who, "/vote P-1 agree", "/vote P-2 agree")
+    for actor in (ben, cleo):
+        await does(actor, "/vote P-1 agree", "/vote P-2 agree")
     await does(dan, '/object P-2 "We need it"')
     await world.passes(days=10)
-    decisions, _, topics = (await reads(ben, "/meeting show M-1 text")).partition("Anything else")
+    decisions, _, agenda_items = (await reads(ben, "/meeting show M-1 text")).partition("Anything else")
     assert "Plant trees" in decisions
     assert "Sell the hall" not in decisions
-    assert "Did not pass. 2 agreed, but 1 objection is open." in topics
+    assert "Did not pass. 2 agreed, but 1 objection is open." in agenda_items
 
 
 async def test_advice_elections_and_grades_have_words_of_their_own(world: World) -> None:
@@ -220,15 +220,15 @@ async def test_advice_elections_and_grades_have_words_of_their_own(world: World)
         '/poll open "Grade them" parts:"Cables | Radio" method:score',
         '/poll open "Adopt both" parts:"One | Two"',
     )
-    for who, order in ((ben, "Ann, Bob"), (cleo, "Bob, Ann"), (dan, "Ann, Bob")):
+    for actor, order in ((ben, "Ann, Bob"), (cleo, "Bob, Ann"), (dan, "Ann, Bob")):
         await does(
-            who, '/vote P-1 "yes 1, 3, no 2"', f"/vote P-2 {order}", "/vote P-3 1=4, 2=2", "/vote P-4 yes"
+            actor, '/vote P-1 "yes 1, 3, no 2"', f"/vote P-2 {order}", "/vote P-3 1=4, 2=2", "/vote P-4 yes"
         )
     await world.passes(days=7)
-    for short, told in (
+    for short, expected in (
         ("P-1", "2 of 3 in favour. In favour: 1 and 3. Against: 2. This is advice."),
         ("P-2", "Elected: Ann and Bob."),
         ("P-3.1", "Average 4.0. 3 people graded it."),
         ("P-4", "Passed. Both parts."),
     ):
-        assert told in await reads(ben, f"/poll {short} minutes")
+        assert expected in await reads(ben, f"/poll {short} minutes")

@@ -1,4 +1,4 @@
-"""Which outcomes fit votes and objections, how long things take, and who decides."""
+"""Determination rules: permitted designations, deadlines and appeal stages."""
 
 from __future__ import annotations
 
@@ -57,12 +57,12 @@ def weighed(
 
 
 def carried(among: tuple[str, ...], held: determination.Evidence) -> list[str]:
-    """The designations that the evidence can carry."""
-    return [each for each in among if why_excluded(each, among, held) is None]
+    """Return the designations that are consistent with the evidence."""
+    return [designation for designation in among if why_excluded(designation, among, held) is None]
 
 
 @each_row(
-    ("among", "held", "wanted"),
+    ("designations", "evidence", "expected"),
     [
         (GNSO, weighed(8, 0), ["full consensus", "consensus"]),
         (GNSO, weighed(8, 1), ["consensus", "strong support but significant opposition", "divergence"]),
@@ -71,21 +71,21 @@ def carried(among: tuple[str, ...], held: determination.Evidence) -> list[str]:
         (GNSO, weighed(4, 4), ["divergence", "minority view"]),
         (GNSO, weighed(0, 5), ["divergence"]),
         (GNSO, weighed(0, 0), ["divergence"]),
-        # Silence is assent: eight said nothing.
+        # Silence counts as agreement, and eight members were silent.
         (GNSO, weighed(1, 1, assents=True), GNSO[1:4]),
         (GNSO, weighed(0, 0, assents=True), ["full consensus", "consensus"]),
-        # A hum takes no sides: it contradicts nothing but what an objection contradicts.
+        # A hum has no votes for or against, so only an objection excludes a designation.
         (GNSO, weighed(None, None), GNSO),
         (GNSO, weighed(None, None, standing=1), GNSO[1:]),
         (W3C, weighed(10, 0), ["unanimity", "consensus"]),
         (W3C, weighed(9, 0, neutral=1), ["consensus"]),
         (W3C, weighed(9, 1, standing=1), ["dissent"]),
         (W3C, weighed(9, 1, overruled=1), ["dissent"]),
-        # Their ballot says no and gave no reason: no objection is sustained.
+        # A vote against without a reason is not a sustained objection.
         (W3C, weighed(9, 1), ["consensus"]),
         (W3C, weighed(0, 0), []),
         (IETF, weighed(1, 9), IETF),
-        (IETF, weighed(0, 0), IETF),  # Support may come from elsewhere, and the chair says so.
+        (IETF, weighed(0, 0), IETF),  # The chair may cite support from elsewhere.
         # RFC 7282: all issues are addressed.
         (IETF, weighed(9, 1, standing=1), IETF),
         (IETF, weighed(9, 1, standing=1, unanswered=1), ["no rough consensus"]),
@@ -94,9 +94,9 @@ def carried(among: tuple[str, ...], held: determination.Evidence) -> list[str]:
     ],
 )
 def test_what_the_evidence_can_carry(
-    among: tuple[str, ...], held: determination.Evidence, wanted: list[str]
+    designations: tuple[str, ...], evidence: determination.Evidence, expected: list[str]
 ) -> None:
-    assert carried(among, held) == list(wanted)
+    assert carried(designations, evidence) == list(expected)
 
 
 def test_why_it_cannot() -> None:
@@ -108,7 +108,7 @@ def test_why_it_cannot() -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "found"),
+    ("text", "expected"),
     [
         ("consensus", "consensus"),
         ("Full-Consensus", "full consensus"),
@@ -118,8 +118,8 @@ def test_why_it_cannot() -> None:
         ("", None),
     ],
 )
-def test_a_designation_is_known_by_its_beginning(typed: str, found: str | None) -> None:
-    assert find_outcome(typed, GNSO) == found
+def test_a_designation_is_known_by_its_beginning(text: str, expected: str | None) -> None:
+    assert find_outcome(text, GNSO) == expected
 
 
 def test_what_could_be_two_is_none() -> None:
@@ -127,9 +127,9 @@ def test_what_could_be_two_is_none() -> None:
 
 
 def test_a_deadline_is_a_whole_minute_and_never_shorter() -> None:
-    week, at = timedelta(days=7), datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
-    assert deadline(at, week) == at + week
-    assert deadline(at + timedelta(seconds=1), week) == at + week + timedelta(minutes=1)
+    week, now = timedelta(days=7), datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
+    assert deadline(now, week) == now + week
+    assert deadline(now + timedelta(seconds=1), week) == now + week + timedelta(minutes=1)
 
 
 def test_the_first_step_of_a_ladder_answers_and_the_others_rule() -> None:

@@ -1,4 +1,4 @@
-"""Elections: from the call for names to places with their end."""
+"""Elections: nominations, the vote, seat limits, ties and terms of office."""
 
 from __future__ import annotations
 
@@ -44,23 +44,23 @@ async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> 
     assert "Secret ballot" in (await world.passes(hours=1)).post()
     assert "ben: second term.\nI am ben." in (await fay.says("/poll P-2")).text
     first, *_ = (await fay.opens("/vote P-2")).fields
-    assert all(each.about for each in first.choices), "what they said stands beside the ranking"
+    assert all(choice.about for choice in first.choices), "what they said stands beside the ranking"
     assert "time for names is over" in (await fay.says('/member stand P-2 "Late"')).text
     assert "Only the members" in (await ana.says("/member role @fay coordinator until:2027-01-01")).text
     await vote("chi > ben > dan", ana, ben, chi)
     await vote("dan > chi", dan)
-    heard = await world.passes(hours=1)
+    response = await world.passes(hours=1)
 
-    told = (
+    announcement = (
         "Elected: chi and ben. Role: coordinator until Sun 31 Dec 2028. Thank you, eve. Your term has ended."
     )
-    assert heard.outcome() == told
-    assert told in " ".join(heard.post().split())
+    assert response.outcome() == announcement
+    assert announcement in " ".join(response.post().split())
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028", "chi": "2028", "fay": "2027"}
     assert "Term ended" in (await eve.says("/inbox")).text
     assert "coordinator until Sun 31 Dec 2028" in (await chi.says("/inbox")).text
     assert "ben: second term." in (await dan.says("/member show @ben")).text
-    assert [each["participant"] for each in await facts(world, "election.term-ended")] == [5]
+    assert [entry["participant"] for entry in await facts(world, "election.term-ended")] == [5]
 
     assert (await chi.says("/member leave")).ok
     assert "offered to dan" in (await ana.says("/inbox")).text
@@ -100,9 +100,9 @@ async def test_where_no_vote_can_follow_who_asked_reads_why(world: World) -> Non
     assert "Nobody stood." in (await world.passes(hours=1)).told("ana")[-1]
     assert (await ana.presses("More time")).ok
     await stand(ana)
-    heard = await world.passes(days=8)
-    assert "only one person can vote" in " ".join(heard.told("ana")[-1].split())
-    assert heard.outcome().startswith("Closed. No vote followed.")
+    response = await world.passes(days=8)
+    assert "only one person can vote" in " ".join(response.told("ana")[-1].split())
+    assert response.outcome().startswith("Closed. No vote followed.")
 
 
 async def test_one_organisation_has_two_places_with_those_who_stay(world: World) -> None:
@@ -111,7 +111,7 @@ async def test_one_organisation_has_two_places_with_those_who_stay(world: World)
     await ana.says(f"{ELECT} per_organisation:2")
     await stand(chi, dan, eve)
     await world.passes(hours=1)
-    await dan.says("/join affiliation:Other")  # Too late.
+    await dan.says("/join affiliation:Other")  # Too late to affect this election.
     await vote("chi > dan > eve", *people)
     assert (await world.passes(hours=1)).outcome().startswith("Elected: chi and eve.")
     assert "2 places at most" in (await ben.says("/poll P-2")).text
@@ -147,17 +147,21 @@ async def test_a_withdrawal_gives_no_place_to_a_full_organisation(world: World) 
 
 
 @pytest.mark.parametrize(
-    ("closes", "named", "voted"), [("", "Tue 15", "Tue 29"), ("closes:friday", "Fri 4", "Mon 7")]
+    ("closes", "nominations_close", "vote_closes"),
+    [("", "Tue 15", "Tue 29"), ("closes:friday", "Fri 4", "Mon 7")],
 )
 async def test_both_polls_close_at_the_end_of_a_day(
-    world: World, closes: str, named: str, voted: str
+    world: World, closes: str, nominations_close: str, vote_closes: str
 ) -> None:
     ana, ben = await group(world, "ben")
     assert (await ana.says("/group set zone:UTC+9")).ok
-    assert f"{named} Dec, 23:59" in (await ana.says(f'/member elect "Who?" until:2028-12-31 {closes}')).text
+    assert (
+        f"{nominations_close} Dec, 23:59"
+        in (await ana.says(f'/member elect "Who?" until:2028-12-31 {closes}')).text
+    )
     await stand(ben)
-    heard = await world.passes(days=4 if closes else 15)
-    assert f"Closes {voted} Dec, 23:59" in next(each for each in heard.posts if "Abstain" in each)
+    response = await world.passes(days=4 if closes else 15)
+    assert f"Closes {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
 
 
 async def test_no_name_breaks_the_ranking_and_it_has_room_for_25(world: World) -> None:
@@ -172,8 +176,8 @@ async def test_no_name_breaks_the_ranking_and_it_has_room_for_25(world: World) -
 
 async def test_places_of_stakeholder_groups_hold_in_elections(world: World) -> None:
     ana, ben, chi, dan, eve = await tea(world), *world.people("ben", "chi", "dan", "eve")
-    watching = "@ben, government, observer | @chi, government, observer | @dan, civil society, observer"
-    await ana.says(f"/member import {watching} | @eve, private sector")
+    observers = "@ben, government, observer | @chi, government, observer | @dan, civil society, observer"
+    await ana.says(f"/member import {observers} | @eve, private sector")
     await ana.says('/group set places:"government 1"')
     await ana.says(ELECT.replace("coordinator", "member"))
     await stand(ben, chi, dan)
@@ -232,11 +236,11 @@ async def test_an_erased_name_stands_nowhere(world: World) -> None:
     assert "instead of participant 4?" in (await ben.says("/poll P-3")).text
 
 
-# Large ones
+# Large elections
 
 
 async def large(world: World, voters: int, places: int) -> list[Actor]:
-    """The first eleven after the founder stand, and the vote is open."""
+    """Open the vote of an election whose candidates are the first eleven members after the founder."""
     people = await group(world, *(f"m{number}" for number in range(1, voters)))
     line = f'/member elect "Who steers?" facilitator seats:{places} until:"31 december 2028"'
     assert (await people[0].says(line)).ok
@@ -249,16 +253,16 @@ async def large(world: World, voters: int, places: int) -> list[Actor]:
 async def cast(world: World, people: list[Actor], ballots: str) -> None:
     rankings = [ranking for ranking, number in stored(ballots) for _ in range(number)]
     requests = (
-        each.request(f'/vote P-2 "{ranking}"') for each, ranking in zip(people, rankings, strict=True)
+        voter.request(f'/vote P-2 "{ranking}"') for voter, ranking in zip(people, rankings, strict=True)
     )
-    for answer in await asyncio.gather(*map(world.sends, requests)):
-        assert isinstance(answer, Reply)
-        assert answer.why is None, answer
+    for response in await asyncio.gather(*map(world.sends, requests)):
+        assert isinstance(response, Reply)
+        assert response.why is None, response
 
 
 @pytest.mark.slow
 async def test_kubernetes_2023(world: World) -> None:
-    """712 could vote, 11 stood, 209 voted, and 4 were elected: D, F, J and K."""
+    """There were 712 eligible voters, 11 candidates and 209 ballots. D, F, J and K were elected."""
     people = await large(world, 712, 4)
     await cast(world, people[:209], KUBERNETES[1]["ballots"])
     assert "209 of 712 voted." in "".join((await two_weeks_later(world)).posts)
@@ -279,7 +283,7 @@ async def test_700_voters_a_tie_one_who_withdraws_and_one_who_leaves(world: Worl
     await ana.says('/poll P-2 draw "EuroMillions of friday"')
     drawn = await ana.says(f'/poll P-2 draw "{NUMBERS}"')
 
-    lucky, unlucky = (f"m{each}" for each in draw_order([NUMBERS], 11) if each in (5, 6))
+    lucky, unlucky = (f"m{number}" for number in draw_order([NUMBERS], 11) if number in (5, 6))
     assert f"Elected: m2, m4 and {lucky}." in drawn.text
     assert await roles(world, Role.FACILITATOR) == dict.fromkeys(("m2", "m4", lucky), "2028")
     await others[1].says("/member leave")
@@ -299,5 +303,5 @@ async def test_a_draw_takes_two_of_one_organisation_at_most(world: World) -> Non
     late = [number for number in plain if 2 <= number <= 5][2:]
     assert plain[-2:] != late, "else this would prove nothing"
     assert (await facts(world, "rota.drawn"))[0]["order"] == [
-        each for each in plain if each not in late
+        participant for participant in plain if participant not in late
     ] + late

@@ -25,8 +25,8 @@ from tests.support.snapshot import played_once
 async def test_nomination_by_another_member(world: World) -> None:
     ana, ben, chi, dan, eve, *_ = await established(world)
     await open_nominations(ana, role="facilitator")
-    asked = await accept(ben, '/election nominate @chi "She listens."')
-    (message,) = (" ".join(each.split()) for each in asked.told("chi"))
+    response = await accept(ben, '/election nominate @chi "She listens."')
+    (message,) = (" ".join(text.split()) for text in response.told("chi"))
     assert "ben has nominated you: Who?" in message
     assert "She listens." in message
     assert "You stand" not in (await accept(dan, "/election stand @eve")).text

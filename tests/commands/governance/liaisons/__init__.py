@@ -1,0 +1,1 @@
+"""Tests of liaison requests and subgroups."""

@@ -1,4 +1,4 @@
-"""Groups ask each other, and are part of larger ones. Strangers neither flood a group nor learn of a private one."""
+"""Liaison requests and subgroups, including protection from spam and the privacy of groups."""
 
 from __future__ import annotations
 
@@ -13,25 +13,25 @@ from tests.support.scenarios.liaisons import ASK, BOARD, SPAM, TEAM, does, famil
 
 
 async def public(world: World, address: str, path: str, **given: str) -> str:
-    """What everybody reads on a page. Empty where there is none."""
+    """Return the text of a public page, or an empty string if it is not available."""
     request = Request("", SystemActor.PUBLIC, ChannelRef(WEB_PLATFORM, "", address), RequestSource.PAGE)
     reply = await world.sends(replace(request, path=path, given=given))
     return text_of(reply) if isinstance(reply, Reply) and reply.accepted else ""
 
 
 async def kinds(world: World, group_id: int) -> list[tuple[str, bool]]:
-    """The entries about requests in a group's record, and whether a member there made them."""
+    """List the kind of each liaison entry in a group's audit log, and whether its own member made it."""
     entries = await world.reads(lambda tx: list(audit.entries(tx, group_id)))
-    return [(each.kind, each.by is not None) for each in entries if each.kind.startswith("request.")]
+    return [(entry.kind, entry.by is not None) for entry in entries if entry.kind.startswith("request.")]
 
 
 async def test_members_are_asked_and_their_result_goes_back(world: World) -> None:
     ana, ben, dan, eve = await family(world)
     assert (await ben.says(ASK)).why is ErrorCode.NOT_ALLOWED, "facilitators speak for a group"
     await does(ana, ASK)
-    (told,) = (await world.passes(days=1)).told("dan")
-    assert "Council asks: Propose rules for closed names" in told
-    assert "[1] Ask members  [2] Answer  [3] More time  [4] Not us" in told
+    (message,) = (await world.passes(days=1)).told("dan")
+    assert "Council asks: Propose rules for closed names" in message
+    assert "[1] Ask members  [2] Answer  [3] More time  [4] Not us" in message
     assert (await eve.says('/request answer Q-1 "No"', TEAM)).why is ErrorCode.NOT_ALLOWED
     assert "does not wait for your group" in (await ana.says('/request answer Q-1 "Yes"')).text
     await dan.presses("Ask members")
@@ -46,18 +46,18 @@ async def test_members_are_asked_and_their_result_goes_back(world: World) -> Non
     assert "answered by a call. Passed." in later.post(), "the members of the Council read it, too"
     await does(ana, '/request dispute Q-1 "It names no date"')
     await ana.presses("Ask a mediator")
-    window = world.answer
-    assert isinstance(window, Form)
-    assert window.fields[0].value == "Mediate on Q-1: Propose rules for closed names"
-    assert "Added: Mediate on Q-1" in (await ana.fills(window, text=window.fields[0].value, who="ben")).text
+    form = world.answer
+    assert isinstance(form, Form)
+    assert form.fields[0].value == "Mediate on Q-1: Propose rules for closed names"
+    assert "Added: Mediate on Q-1" in (await ana.fills(form, text=form.fields[0].value, who="ben")).text
     assert "It names no date" in (await dan.says("/me", TEAM)).text
     await does(dan, '/request answer Q-1 "From 1 May"', TEAM)
     await does(ana, "/me")
     assert "Answer accepted" in (await ana.presses("Accept answer")).text
     assert "No request is open." in (await dan.says("/requests", TEAM)).text
-    here, there = await kinds(world, 1), await kinds(world, 2)
-    assert [kind for kind, _ in here] == [kind for kind, _ in there]
-    assert (here[0], there[0]) == (("request.asked", True), ("request.asked", False))
+    sender_entries, recipient_entries = await kinds(world, 1), await kinds(world, 2)
+    assert [kind for kind, _ in sender_entries] == [kind for kind, _ in recipient_entries]
+    assert (sender_entries[0], recipient_entries[0]) == (("request.asked", True), ("request.asked", False))
     assert "Request sent: Another group" in (await dan.says("/record show Q-1", TEAM)).text
 
 
@@ -96,8 +96,8 @@ async def test_nobody_waits_for_a_closed_group_or_works_for_one(world: World) ->
         await does(dan, line, TEAM)
     await does(dan, "/group close sure:yes", TEAM)
     inbox = (await ana.says("/me")).text
-    for words in ("gave it back", "withdrew it"):
-        assert f"Drafting team {words}. That group is closed." in inbox
+    for expected in ("gave it back", "withdrew it"):
+        assert f"Drafting team {expected}. That group is closed." in inbox
     assert "2 open. For anybody: 1. Answered: 1." in (await ana.says("/requests")).text
     assert "That group is closed." in (await ana.says('/request dispute Q-2 "Six"')).text
     assert not (await ben.says("/request take Q-5")).ok
@@ -193,8 +193,8 @@ async def test_late_ones_stand_first_and_the_sixth_is_refused(world: World) -> N
 async def test_a_request_for_anybody_is_seen_by_the_family_and_taken_once(world: World) -> None:
     ana, ben, _, eve = await family(world)
     await does(world.person("zoe"), '/group create "Strangers"', SPAM)
-    heard = await does(ana, '/action "Host the next meeting" who:anybody due:friday')
-    assert {post.channel for post in heard.step.posts if "I do it" in post.text} == {"#main", TEAM}
+    response = await does(ana, '/action "Host the next meeting" who:anybody due:friday')
+    assert {post.channel for post in response.step.posts if "I do it" in post.text} == {"#main", TEAM}
     assert "Drafting team does it." in (await eve.presses("I do it")).post()
     assert "Nobody is looked for now." in (await ben.says("/request take Q-1")).text
     assert "I do it" in (await does(eve, "/request decline Q-1", TEAM)).post(), "it is offered again"
@@ -220,8 +220,8 @@ async def test_only_the_larger_group_changes_a_mandate(world: World) -> None:
     assert "The mandate of Drafting team ended" in (await dan.says('/action "More" who:Council', TEAM)).text
     await does(ana, "/me")
     await ana.presses("Extend mandate")
-    assert isinstance(window := world.answer, Form)
-    assert (await ana.fills(window, until="30 june", reason="New comments")).ok
+    assert isinstance(form := world.answer, Form)
+    assert (await ana.fills(form, until="30 june", reason="New comments")).ok
     await does(ana, ASK)
     await does(ana, "/family")
     assert "is not part of Council" in (await ana.presses("End link")).text
@@ -309,9 +309,9 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
     assert "Write the proposal in your own words" in (await ana.says("/request consult Q-2")).text
     await does(ana, '/request consult Q-2 "Follow the advice"')
     pages = [
-        await public(world, address, path, **given)
+        await public(world, address, path, **values)
         for address in ("council", "board")
-        for path, given in (
+        for path, values in (
             ("group show", {}),
             ("request list", {}),
             ("request list", {"closed": "yes"}),
@@ -321,8 +321,8 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
             *(("request show", {"request": f"Q-{n}"}) for n in (1, 2, 3)),
         )
     ]
-    reads = Request("", SystemActor.PUBLIC, ChannelRef(WEB_PLATFORM, "", "council"), RequestSource.PAGE)
-    file = await world.sends(replace(reads, path="record verify", given={"file": "yes"}))
+    request = Request("", SystemActor.PUBLIC, ChannelRef(WEB_PLATFORM, "", "council"), RequestSource.PAGE)
+    file = await world.sends(replace(request, path="record verify", given={"file": "yes"}))
     assert isinstance(file, Reply)
     assert file.file is not None
     everything = "\n".join((*pages, file.file.text))
@@ -333,7 +333,7 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
 
 
 async def test_the_advice_of_governments_to_the_board_of_icann(world: World) -> None:
-    """March 2024: 7 received, 12 considered, 16 carried out, 3 to be closed. ICANN's page says 38 open."""
+    """March 2024: 7 received, 12 under consideration, 16 in progress and 3 answered. ICANN lists 38 as open."""
     world.stage.looks = False
     gac, board = world.people("ana", "gil")
     await does(gac, '/group create "Governments"')
@@ -353,5 +353,5 @@ async def test_the_advice_of_governments_to_the_board_of_icann(world: World) -> 
         await does(board, f"/request {phase.format(number)}", BOARD)
     for address in ("governments", "board"):
         for path in ("group show", "request list"):
-            said = " ".join((await public(world, address, path)).split())
-            assert "38 open. Received: 7. Members are asked: 12. Under way: 16. Answered: 3." in said
+            page = " ".join((await public(world, address, path)).split())
+            assert "38 open. Received: 7. Members are asked: 12. Under way: 16. Answered: 3." in page

@@ -1,4 +1,4 @@
-"""Requests between groups as the surface book has them."""
+"""Views of liaison requests."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ TEXT = "Propose rules for closed names"
 async def test_what_is_asked(world: World) -> None:
     ana, _, dan, _ = await family(world)
     await does(ana, f'/action "{TEXT}" who:"Drafting team" due:friday')
-    asked, said = await waiting(world, dan, TEXT), {"group": "Council", "text": TEXT, "due": "Fri 4 Dec"}
-    as_in_book("asked", asked, change={"**Council": "Drafting team: **Council"}, **said)
+    inbox_item, values = (
+        await waiting(world, dan, TEXT),
+        {"group": "Council", "text": TEXT, "due": "Fri 4 Dec"},
+    )
+    as_in_book("asked", inbox_item, change={"**Council": "Drafting team: **Council"}, **values)
     await does(ana, f'/action "{TEXT}" who:anybody due:friday')
-    as_in_book("offered", world.card("I do it", TEAM), change={}, id="Q-2", **said)
+    as_in_book("offered", world.card("I do it", TEAM), change={}, id="Q-2", **values)

@@ -1,4 +1,4 @@
-"""What a meeting agreed on and nobody opposed is declared by itself. Nothing else is."""
+"""Unopposed agreements of a meeting are determined automatically, and nothing else is."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ HERE = "ben: /meeting come here"
 
 async def play(world: World, *lines: str) -> None:
     for line in lines:
-        name, _, typed = line.partition(": ")
-        heard = await world.person(name).says(typed)
-        assert heard.ok, (line, heard.text)
+        name, _, command = line.partition(": ")
+        response = await world.person(name).says(command)
+        assert response.ok, (line, response.text)
 
 
 @played_once
 async def meeting(world: World, rules: str = GNSO, host: str = "ana") -> list[Actor]:
-    """Ana coordinates, and the host leads a meeting that runs."""
+    """Start a meeting chaired by `host`, in a group that Ana coordinates."""
     people = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE, dan=CIVIL)
     await play(world, f"ana: /group charter propose {rules}", f'{host}: /meet "Weekly call" "in 1 hour"')
     await world.passes(minutes=65)
@@ -92,7 +92,7 @@ async def test_elsewhere_the_chair_and_a_guest_are_no_meeting(world: World, rule
 
 
 async def test_a_member_cannot_make_up_a_meeting(world: World) -> None:
-    """Neither by naming others, nor with an account that has just joined. The chair's list counts."""
+    """Attendance recorded by a new member does not count, but attendance recorded by the chair does."""
     ana, *_ = await meeting(world, W3C)
     await play(world, 'ana: /call "First"')
     await world.passes(days=8)
@@ -143,14 +143,14 @@ async def test_it_can_be_challenged_and_the_chair_answers(world: World) -> None:
     ana, _, cleo, _ = await meeting(world)
     await play(world, HERE, f"ana: {DECIDE}")
     await world.passes(days=8)
-    heard = await cleo.says('/decision challenge D-1 "I was ill"')
-    assert "A facilitator is asked to answer" in heard.text
+    response = await cleo.says('/decision challenge D-1 "I was ill"')
+    assert "A facilitator is asked to answer" in response.text
     assert "I was ill" in (await ana.says("/inbox")).text
     await play(world, 'ana: /decision answer D-1 "We had a week"')
     assert "Kept after a challenge" in (await cleo.says("/decision show D-1")).text
 
 
-# The link between calls
+# Comments on an earlier call
 
 
 async def test_who_goes_on_with_a_text_hears_of_its_comments(world: World) -> None:
@@ -163,21 +163,21 @@ async def test_who_goes_on_with_a_text_hears_of_its_comments(world: World) -> No
         'eve: /object P-1 "Too long" kind:comment',
     )
     await world.passes(days=6)
-    waits = "1 comment on “Draft policy on data retention” has no answer yet."
-    heard = await ana.says('/poll "Draft policy on data retention?"')
-    assert heard.text.startswith("1 comment has no answer yet.")
+    warning = "1 comment on “Draft policy on data retention” has no answer yet."
+    response = await ana.says('/poll "Draft policy on data retention?"')
+    assert response.text.startswith("1 comment has no answer yet.")
     for line in (
         '/poll "Adopt the data retention policy?"',
         '/call "Version 2" link:https://example.org/a',
         '/call "Adopt P-1"',
     ):
-        heard = await ana.says(line)
-        assert not heard.ok
-        assert waits in heard.text
+        response = await ana.says(line)
+        assert not response.ok
+        assert warning in response.text
     assert (await ana.presses("Post anyway")).ok
-    heard = await ana.says('/call "Final report"')
-    assert heard.ok
-    assert waits in heard.text
+    response = await ana.says('/call "Final report"')
+    assert response.ok
+    assert warning in response.text
     assert "comment" not in (await ana.says('/poll "Lunch at noon?"')).text
     await play(world, 'ana: /objection answer O-1 "It is shorter now" changes')
     assert "comment" not in (await ana.says('/call "Adopt the data retention policy"')).text

@@ -1,15 +1,17 @@
-"""A group meets: the agenda gathers itself, the meeting begins and ends by time, and the minutes are there."""
+"""The meeting life cycle: the automatic agenda, starting and ending on time, and the minutes."""
 
 from __future__ import annotations
-
-from datetime import UTC, datetime, timedelta
-
+from datetime import UTC
+from datetime import datetime
+from datetime import timedelta
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.icalendar import render_calendar
+from tests.support.harness import START
+from tests.support.harness import World
+from tests.support.scenarios.poll_group import entries
+from tests.support.scenarios.poll_group import four
 from commands.governance.meetings import summaries
-from tests.support.harness import START, World
-from tests.support.scenarios.poll_group import entries, four
 
 THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 
@@ -43,7 +45,7 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
     await ana.says("/meeting take M-1 3")
     await cleo.says('/meeting note "The school is in June.\nDan asks for rooms."')
     await ana.says('/action add "Write to the schools" who:@dan due:friday')
-    await dan.says("/vote P-1 agree")  # Who only votes is not in the minutes.
+    await dan.says("/vote P-1 agree")  # Voting alone does not count as attending.
     ended = await ana.says("/meeting take M-1 end")
     assert "Ended. 2 of 4 came. 1 action." in ended.post(), "ben did something, and did not say so"
     await ben.presses("Read minutes")
@@ -71,16 +73,15 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
 
 
 async def test_a_series_needs_no_press_at_all(world: World) -> None:
-    """Without any button there is an agenda before, and minutes afterwards. A restart in the midst changes nothing."""
     ana, ben, *_ = await four(world)
     await ana.says('/meet "every thursday 14:00" lasts:30')
     await ben.says('/meeting topic "The budget"')
     await world.passes_until(THURSDAY)
     await world.restarts()
     await ana.says('/poll open "Meet in June?" closes:"10 dec 12:00"')
-    heard = await world.passes(hours=1)
-    assert "No member said that they were there." in heard.posts[-2]
-    assert "Tea meets\nBegins Thu 10 Dec, 14:00" in heard.posts[-1], "the next one has its agenda"
+    response = await world.passes(hours=1)
+    assert "No member said that they were there." in response.posts[-2]
+    assert "Tea meets\nBegins Thu 10 Dec, 14:00" in response.posts[-1], "the next one has its agenda"
     minutes = (await ben.says("/meeting show M-1")).text
     assert (
         "Nobody noted which topics were reached.\n1. The budget ⟦from ben⟧\n2. Anything else\nana asked"
@@ -89,10 +90,10 @@ async def test_a_series_needs_no_press_at_all(world: World) -> None:
     assert "The budget" not in (await ben.says("/meet")).text, "it was not left over"
     await world.passes(days=4)
     assert "Meeting: Thu 10 Dec, 14:00. 1 topic." in (await ben.says("/digest now")).text
-    # What nobody came to waits for the next meeting, also where one is cancelled.
+    # Items that were not reached carry over, even past a cancelled meeting.
     await ben.says('/meeting topic M-2 "The garden"')
-    heard = await ana.says('/meeting cancel M-2 "Holidays"')
-    assert "The next one is Thu 17 Dec, 14:00." in heard.text
+    response = await ana.says('/meeting cancel M-2 "Holidays"')
+    assert "The next one is Thu 17 Dec, 14:00." in response.text
     assert "The garden. From ben" in (await ben.says("/meet")).text
     empty = await world.passes_until(datetime(2026, 12, 17, 15, 0, tzinfo=UTC))
     assert any("Did not take place." in post for post in empty.posts)
@@ -125,15 +126,17 @@ async def test_a_meeting_is_one_message_that_comes_down_once(world: World) -> No
     await ana.says("/meet thursday 14:00")
     await ana.says('/poll open "Send it?" closes:friday')
 
-    def cards() -> list[int]:
+    def list_card_positions() -> list[int]:
         messages = world.stage.recorder.messages.values()
         return [
-            each.order for each in messages if each.text.startswith("M-1") and not each.channel.is_private
+            message.order
+            for message in messages
+            if message.text.startswith("M-1") and not message.channel.is_private
         ]
 
-    (first,) = cards()
+    (first,) = list_card_positions()
     await world.passes_until(THURSDAY - timedelta(minutes=9))
-    (second,) = cards()
+    (second,) = list_card_positions()
     assert second > first
     assert (
         "https://call.example.org" in (await ana.says("/meeting edit link:https://call.example.org")).post()
@@ -141,19 +144,19 @@ async def test_a_meeting_is_one_message_that_comes_down_once(world: World) -> No
     await world.passes(minutes=10)
     await ana.says('/meeting note "We met"')
     await world.passes(hours=2)
-    assert cards() == [second]
+    assert list_card_positions() == [second]
 
 
 async def test_what_is_wrong_is_said(world: World) -> None:
     ana, ben, *_ = await four(world)
-    for line, told in (
+    for line, expected in (
         ("/meet yesterday 14:00", "has passed. Choose a later time."),
         ("/meet thursday", "At what time does it begin? Such as thursday 14:00."),
         ("/meet every hour", "A meeting comes once a day at most."),
         ("/meet thursday 14:00 lasts:soon", "from 5 min to 24 h: 45 min or 2h."),
     ):
-        heard = await ana.says(line)
-        assert told in heard.text, (line, heard.text)
+        response = await ana.says(line)
+        assert expected in response.text, (line, response.text)
     await ana.says("/meet thursday 14:00 https://call.example.org/tea")
     assert "This meeting is planned already." in (await ana.says("/meet thursday 14:00")).text
     assert "has not begun" in (await ben.says('/meeting note M-1 "Hello"')).text
@@ -165,7 +168,7 @@ async def test_what_is_wrong_is_said(world: World) -> None:
     await ana.says("/meeting edit M-1 friday 15:00")
     assert not any("Now:" in post for post in (await world.passes_until(THURSDAY)).posts), "it moved"
     moved = await world.reads(lambda tx: [*summaries.dates(tx, 1, START)])
-    written = render_calendar(moved, "Tea", UserLocale()).decode()
-    assert "DTSTART:20261204T150000Z" in written
-    assert "LOCATION:https://call.example.org/tea" in written
-    assert "TRANSP:OPAQUE" in written
+    ical = render_calendar(moved, "Tea", UserLocale()).decode()
+    assert "DTSTART:20261204T150000Z" in ical
+    assert "LOCATION:https://call.example.org/tea" in ical
+    assert "TRANSP:OPAQUE" in ical

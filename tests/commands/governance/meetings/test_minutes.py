@@ -1,4 +1,4 @@
-"""Minutes say what happened, and nothing else: a chair can sign them."""
+"""Minutes record exactly what happened, so that the chair can sign them."""
 
 from __future__ import annotations
 
@@ -40,8 +40,8 @@ Excused: cleo and eun."""
 
 async def does(*lines: tuple[Actor, str]) -> None:
     for person, line in lines:
-        heard = await person.says(line)
-        assert heard.ok, (line, heard.text)
+        response = await person.says(line)
+        assert response.ok, (line, response.text)
 
 
 async def test_an_objection_stands_with_its_proposal_and_a_point_of_order_is_noted(world: World) -> None:
@@ -66,7 +66,7 @@ async def test_an_objection_stands_with_its_proposal_and_a_point_of_order_is_not
 
 
 async def test_the_chair_can_sign_the_minutes_of_an_hour(world: World) -> None:
-    """Dan is not there, and works meanwhile. Cleo said that she cannot come, and Eun is on holiday."""
+    """Dan is absent but active elsewhere, Cleo has sent apologies, and Eun is on holiday."""
     ana, ben, cleo, dan, eun = await seated(
         world, ana=GOVERNMENT, ben=CIVIL, cleo=CIVIL, dan=PRIVATE, eun=PRIVATE
     )
@@ -175,28 +175,28 @@ async def test_a_point_of_order_goes_first(world: World) -> None:
 async def test_who_leads_a_meeting_without_topics_is_asked_on_the_day_before(world: World) -> None:
     ana, ben, *_ = await four(world)
     await does((ana, '/meet "Open call" "every thursday 14:00"'), (ana, "/meeting come can"))
-    asked = "It has no topics. Shall it take place?"
-    assert asked not in (await ana.says("/inbox")).text
+    question = "It has no topics. Shall it take place?"
+    assert question not in (await ana.says("/inbox")).text
     before = await world.passes_until(THURSDAY - timedelta(hours=20))
-    assert asked in "".join(before.told("ana"))
-    assert asked not in "".join(before.told("ben"))
+    assert question in "".join(before.told("ana"))
+    assert question not in "".join(before.told("ben"))
     await ana.says("/inbox")
     assert "It takes place: Open call" in (await ana.presses("Keep meeting")).text
-    assert asked not in (await ana.says("/inbox")).text
+    assert question not in (await ana.says("/inbox")).text
 
     await world.passes_until(THURSDAY + timedelta(days=6))
-    assert asked in (await ana.says("/inbox")).text, "the next one of the series"
+    assert question in (await ana.says("/inbox")).text, "the next one of the series"
     await ben.says('/meeting topic M-2 "The budget"')
-    assert asked not in (await ana.says("/inbox")).text
+    assert question not in (await ana.says("/inbox")).text
 
 
 async def test_a_cancelled_meeting_says_so_and_why(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/meet "Weekly call" thursday 14:00')
-    told = "Cancelled. Thu 3 Dec, 14:00. Reason: Joined with the archive group"
-    assert told in "".join((await ana.says('/meeting cancel M-1 "Joined with the archive group"')).posts)
+    notice = "Cancelled. Thu 3 Dec, 14:00. Reason: Joined with the archive group"
+    assert notice in "".join((await ana.says('/meeting cancel M-1 "Joined with the archive group"')).posts)
     details = (await ben.says("/meeting show M-1")).text
-    assert told in details
+    assert notice in details
     assert "I can come" not in details
     assert "M-1 Weekly call Cancelled." in (await ben.says("/meeting list")).text
 

@@ -1,4 +1,4 @@
-"""The hour itself: who speaks, who leads, what is decided, and who was there."""
+"""Running a meeting: the speaker queue, the chair, decisions and attendance."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 
 
 async def test_an_hour_takes_eight_presses_and_one_sentence(world: World) -> None:
-    """Nobody prepared anything. The facilitator looks at the channel four minutes before."""
+    """Nothing is prepared, and the facilitator opens the channel four minutes before the start."""
     ana, ben, cleo, dan = await four(world)
     await ana.says("/meet thursday 14:00 link:https://call.example.org/tea")
     await ana.says('/action add "Book the room" who:@ben due:tomorrow')
@@ -26,28 +26,28 @@ async def test_an_hour_takes_eight_presses_and_one_sentence(world: World) -> Non
     await dan.says('/meeting topic "The summer school"')
     await world.passes_until(THURSDAY - timedelta(minutes=4))
     await world.passes(minutes=4)
-    pressed: list[str] = []
+    clicked: list[str] = []
 
-    async def press(label: str, on: str = "") -> Heard:
-        pressed.append(label)
-        heard = await ana.presses(label, on)
-        assert heard.ok or isinstance(world.answer, Form), heard.text
-        return heard
+    async def click(label: str, on: str = "") -> Heard:
+        clicked.append(label)
+        response = await ana.presses(label, on)
+        assert response.ok or isinstance(world.answer, Form), response.text
+        return response
 
-    await press("Details", on="M-1")
+    await click("Details", on="M-1")
     for member in (ben, cleo, dan):
         await member.presses("I want to speak", on="M-1")
     for name in ("ben", "cleo", "dan"):
-        assert f"{name} speaks" in (await press("Next speaker")).post()
-    await press("Decide")
+        assert f"{name} speaks" in (await click("Next speaker")).post()
+    await click("Decide")
     assert isinstance(world.answer, Form)
     decided = await ana.fills(world.answer, text="The islands get a tenth.")
     assert "Agreed in the meeting." in decided.post()
-    assert "2. Book the room" in (await press("2. Book the room")).post()
-    await press("3. The summer school")
-    ended = await press("End meeting")
+    assert "2. Book the room" in (await click("2. Book the room")).post()
+    await click("3. The summer school")
+    ended = await click("End meeting")
     assert "Ended. 4 of 4 came. 1 proposal." in ended.post()
-    assert len(pressed) == 8, pressed
+    assert len(clicked) == 8, clicked
     minutes = (await dan.says("/minutes")).text
     assert (
         "1. Adopt the budget? ⟦P-1⟧\nAgreed: The islands get a tenth. Objections until Thu 10 Dec." in minutes
@@ -72,11 +72,11 @@ async def test_speakers_have_a_fair_order_and_its_reason_is_said(world: World) -
         in (await ana.says("/meeting next")).text
     )
 
-    # Who was named is not overtaken. Anybody can be called, such as for a direct reply.
+    # The announced next speaker is not overtaken, but the chair can call anyone, such as for a direct reply.
     assert "ana speaks. Then: dan, Mary ⟦guest⟧ and 2 more." in (await cleo.says("/meeting speak")).post()
-    heard = await ana.says("/meeting next @ben")
-    assert "ben speaks.\ndan is next." in heard.text
-    # Pressed again, it takes it back.
+    response = await ana.says("/meeting next @ben")
+    assert "ben speaks.\ndan is next." in response.text
+    # A second click leaves the queue.
     assert "You are not on the list any more." in (await dan.presses("I want to speak", on="M-1")).text
     await ana.says("/meeting speak")
     assert "ben speaks. Then: Mary ⟦guest⟧, cleo and 2 more." in (await dan.says("/meeting speak")).post()
@@ -88,12 +88,12 @@ async def test_speakers_have_a_fair_order_and_its_reason_is_said(world: World) -
 
 
 async def test_two_who_press_at_once_make_one_step(world: World) -> None:
-    """Also after a restart in the middle of the meeting. Nothing is lost of a page of notes."""
+    """This also holds across a restart, and a long note is stored in full."""
     ana, ben, cleo, dan = await four(world)
     await ana.says("/member role @ben facilitator")
     await ana.says("/meet thursday 14:00")
-    for topic in ("The budget", "The garden"):
-        await dan.says(f'/meeting topic "{topic}"')
+    for agenda_item in ("The budget", "The garden"):
+        await dan.says(f'/meeting topic "{agenda_item}"')
     await world.passes_until(THURSDAY)
     for facilitator in (ana, ben):
         await facilitator.presses("Details", on="M-1")
@@ -104,9 +104,9 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
     late = (await ben.presses("Next speaker")).text
     assert "This was done already." in late
     assert "cleo speaks.\ndan is next." in late
-    # Who still waits is not forgotten.
-    asked = await ana.presses("2. The garden")
-    assert "dan still waits to speak. Close this topic?" in asked.text
+    # Moving on with speakers in the queue needs confirmation.
+    response = await ana.presses("2. The garden")
+    assert "dan still waits to speak. Close this topic?" in response.text
     assert "2. The garden" in (await ana.presses("Next topic")).post()
     assert "This was done already." in (await ben.presses("3. Anything else")).text
     assert (await cleo.says("/meeting take 3")).why is ErrorCode.NOT_ALLOWED
@@ -116,9 +116,9 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
     assert "Posted: We buy beds" in (await ben.presses("Post anyway")).text
 
     page = "\n".join(f"{number}. *Cleo* <!channel> @everyone said: _more_ beds" for number in range(80))
-    noted = await dan.opens("/meeting note")
-    assert (await dan.fills(noted, text=page)).ok
-    # The facilitator's view is there again behind a new action, and after a meeting that ended too early.
+    note_form = await dan.opens("/meeting note")
+    assert (await dan.fills(note_form, text=page)).ok
+    # The chair's view returns after adding an action item and after undoing an adjournment.
     await ana.says("/meet")
     await ana.presses("Add action")
     assert isinstance(world.answer, Form)
@@ -133,7 +133,6 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
 
 
 async def test_people_are_there_who_say_so_or_are_named(world: World) -> None:
-    """A vote does not tell it, least of all a secret one."""
     ana, ben, cleo, dan = await four(world)
     await ana.says("/meet thursday 14:00")
     await world.passes_until(THURSDAY)
@@ -149,7 +148,7 @@ async def test_people_are_there_who_say_so_or_are_named(world: World) -> None:
     assert "Government: ana and ben.\nGuests: Mary ⟦named by ben⟧." in (await dan.says("/minutes")).text
     await dan.presses("Read minutes", on="M-1")
     assert "3 of 4 came." in (await dan.presses("I was there")).post()
-    # The next time she is the same Mary.
+    # The guest is recognised at the next meeting.
     await ana.says('/meet "friday 14:00"')
     await world.passes_until(THURSDAY + timedelta(days=1))
     await ana.says('/meeting speak "Mary"')
@@ -161,7 +160,7 @@ async def test_the_backup_leads_while_the_facilitator_is_away(world: World) -> N
     await ana.says('/rota create facilitator "every monday" pool:"civil society" sure:yes')
     await ana.says('/meet "10 december 14:00"')
     await world.passes_until(THURSDAY + timedelta(days=7))
-    turn = (await ana.says("/rota next")).text  # It is drawn.
+    turn = (await ana.says("/rota next")).text  # The order is random.
     facilitator, backup = (ben, cleo) if "Backup: cleo." in turn else (cleo, ben)
     assert "runs, and you facilitate" in (await facilitator.says("/inbox")).text
     assert "runs, and you facilitate" not in (await backup.says("/inbox")).text
@@ -174,7 +173,7 @@ async def test_the_backup_leads_while_the_facilitator_is_away(world: World) -> N
 
 
 def test_nobody_overtakes_who_was_named_as_the_next_speaker() -> None:
-    def asked(number: int, group: str, *, turn: int = 0, is_next: bool = False) -> Speech:
+    def make_speech(number: int, group: str, *, turn: int = 0, is_next: bool = False) -> Speech:
         return Speech(
             id=number,
             meeting_id=1,
@@ -186,5 +185,5 @@ def test_nobody_overtakes_who_was_named_as_the_next_speaker() -> None:
             stakeholder=group,
         )
 
-    speeches = [asked(1, "a", turn=1), asked(2, "a", is_next=True), asked(3, "b")]
-    assert [each.participant for each in floor_of(speeches, SpeakerOrder.FAIR, 1).waiting] == [2, 3]
+    speeches = [make_speech(1, "a", turn=1), make_speech(2, "a", is_next=True), make_speech(3, "b")]
+    assert [speech.participant for speech in floor_of(speeches, SpeakerOrder.FAIR, 1).waiting] == [2, 3]

@@ -1,4 +1,4 @@
-"""Meetings whose minutes were published, played with other names and sentences."""
+"""Replays of meetings with published minutes, using invented names and wording."""
 
 from __future__ import annotations
 
@@ -19,15 +19,17 @@ TOPICS = (
 
 
 async def test_the_call_of_a_working_group_at_w3c(world: World) -> None:
-    """The Forms Working Group on 9 April 2014, the sample of W3C's own tool for minutes: 6 topics in 20 minutes, 2
-    actions for the chair, and 4 people, one of whom was added at the end."""
+    """Replay the Forms Working Group call of 9 April 2014, the sample of W3C's minutes tool.
+
+    It had 6 agenda items in 20 minutes, 2 action items for the chair, and 4 attendees, one added at the end.
+    """
     uma, ravi, lena, noor = await seated(world, **dict.fromkeys(("uma", "ravi", "lena", "noor"), TECHNICAL))
     await uma.says('/meet "Forms call" "9 dec 15:00"')
-    for topic in TOPICS:
-        await uma.says(f'/meeting topic "{topic}"')
+    for agenda_item in TOPICS:
+        await uma.says(f'/meeting topic "{agenda_item}"')
     await world.passes_until(datetime(2026, 12, 9, 15, 5, tzinfo=UTC))
-    for each in (uma, ravi, lena):
-        await each.presses("I am here", on="M-1")
+    for actor in (uma, ravi, lena):
+        await actor.presses("I am here", on="M-1")
     await uma.says('/meeting note "Ravi has a new version. It explains each answer."')
     await world.passes(minutes=5)
     await uma.says("/meeting take M-1 2")
@@ -50,11 +52,11 @@ async def test_the_call_of_a_working_group_at_w3c(world: World) -> None:
     await noor.presses("I was there")
 
     minutes = (await lena.says("/meeting show M-1 text")).text
-    _, on_top, *parts, head = minutes.split("\n\n")
-    assert on_top.count("New action: ") == 2
-    assert "uma facilitated. 4 of 4 came.\nTechnical community: lena, noor, ravi and uma." in head
+    _, summary, *parts, attendance = minutes.split("\n\n")
+    assert summary.count("New action: ") == 2
+    assert "uma facilitated. 4 of 4 came.\nTechnical community: lena, noor, ravi and uma." in attendance
     assert [part.partition("\n")[0] for part in parts] == [
-        f"{number}. {topic}" for number, topic in enumerate(TOPICS, 1)
+        f"{number}. {agenda_item}" for number, agenda_item in enumerate(TOPICS, 1)
     ]
     actions = {part[0]: part.partition("New action: ")[2] for part in parts if "New action" in part}
     assert actions == {
@@ -64,8 +66,11 @@ async def test_the_call_of_a_working_group_at_w3c(world: World) -> None:
 
 
 async def test_the_minutes_of_a_council_are_approved_by_silence(world: World) -> None:
-    """The GNSO Council met on 17 December 2009. The draft went round on the 22nd: without comments it would be approved
-    on the 31st, a week before the next meeting. So it was."""
+    """Replay the GNSO Council meeting of 17 December 2009.
+
+    The draft was circulated on the 22nd and, without comments, approved on the 31st, a week before the next
+    meeting.
+    """
     chair, clerk, _ = await seated(world, chair=GOVERNMENT, clerk=PRIVATE, guest=CIVIL)
     await chair.says('/meet "Council" "17 dec 15:00" lasts:2h')
     await chair.says('/meet "Council" "7 jan 15:00" lasts:2h')
@@ -79,17 +84,17 @@ async def test_the_minutes_of_a_council_are_approved_by_silence(world: World) ->
     assert "Approved Thu 31 Dec." in (await chair.says("/meeting show M-1")).text
     assert (await entries(world, "M-1"))[-1] == "meeting.approved"
 
-    # From then on they stay as they are. The record has their fingerprint.
+    # Approved minutes no longer change, and the audit log holds their hash.
     approved = (await chair.says("/meeting show M-1 text")).text
     assert "clerk, due Thursday 7 January 2027" in approved
-    (kept,) = await facts(world, "meeting.approved")
-    assert kept["sha256"] == audit_chain.hash_entry(approved)
+    (entry,) = await facts(world, "meeting.approved")
+    assert entry["sha256"] == audit_chain.hash_entry(approved)
     await world.person("newcomer").says("/join government")
     await chair.says('/action edit A-1 due:"9 january"')
     await world.passes(days=60)
     assert (await chair.says("/meeting show M-1 text")).text == approved
     await clerk.says("/privacy erase")
     await clerk.presses("Erase my data")
-    left = (await chair.says("/meeting show M-1 text")).text
-    assert "clerk" not in left
-    assert "Ask your stakeholder group" in left, "that is the group's"
+    after_erasure = (await chair.says("/meeting show M-1 text")).text
+    assert "clerk" not in after_erasure
+    assert "Ask your stakeholder group" in after_erasure, "that is the group's"

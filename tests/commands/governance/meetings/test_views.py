@@ -1,4 +1,4 @@
-"""Meetings as the surface book has them."""
+"""Meeting views, compared with the expected views."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
     await ana.says("/meet 17 december 14:00 https://call.example.org/tea")
     as_in_book("meeting-planned", world.answer, closes="Thu 17 Dec, 14:00", **KNOWN)
     await ana.says("/member role @Ben facilitator")
-    heard = await ana.says('/rota create facilitator "every monday" pool:"civil society" sure:yes')
-    assert heard.ok, heard.text
+    response = await ana.says('/rota create facilitator "every monday" pool:"civil society" sure:yes')
+    assert response.ok, response.text
     await ana.says('/action add "Book the room" who:@Ben due:tomorrow')
     await ana.says('/poll open "Adopt the budget?" method:consent closes:"18 dec 12:00"')
     await cleo.says('/object P-1 "It forgets the islands"')
@@ -65,12 +65,12 @@ async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
 async def test_the_hour_itself(world: World) -> None:
     ana, ben, cleo = await seated(world, Ana=GOVERNMENT, Ben=CIVIL, Cleo=GOVERNMENT)
     await ana.says('/meet "in 1 hour" https://call.example.org/tea')
-    for topic in ("The minutes", KNOWN["text2"], KNOWN["text3"]):
-        await ben.says(f'/meeting topic "{topic}"')
+    for agenda_item in ("The minutes", KNOWN["text2"], KNOWN["text3"]):
+        await ben.says(f'/meeting topic "{agenda_item}"')
     assert "Now: 1. The minutes" in (await world.passes(hours=1)).post()
     await ana.says("/meeting take 2")
-    for who in (ana, cleo, ben):
-        await who.presses("I want to speak", on="M-1")
+    for speaker in (ana, cleo, ben):
+        await speaker.presses("I want to speak", on="M-1")
     await ana.says("/meeting next")
     as_in_book("meeting-chair", world.answer, **KNOWN)
     as_in_book("meeting-now", world.card(KNOWN["text2"]), who3="Cleo", **KNOWN)

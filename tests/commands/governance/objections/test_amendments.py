@@ -1,4 +1,4 @@
-"""Another wording for a part: a facilitator uses it, or members choose."""
+"""Amendments to an item, accepted by a facilitator or chosen by a vote."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ async def text_of_part(world: World, part: str) -> tuple[str, str]:
 
 @played_once
 async def proposed(world: World, asks: str = "/call") -> list[Actor]:
-    """Cleo and Dan each want other words in part 2. Ben has agreed to all."""
+    """Open a poll in which Cleo and Dan each propose an amendment to item 2, and Ben agrees to everything."""
     ana, ben, cleo, dan = actors = await four(world)
     for actor, line in (
         (ana, f'{asks} "Adopt the report" parts:"{PARTS}"'),
@@ -34,8 +34,8 @@ async def proposed(world: World, asks: str = "/call") -> list[Actor]:
         (cleo, '/object P-1.2 "Too high" resolve:"Transfers are free."'),
         (dan, '/object P-1.2 "Too low" resolve:"Transfers cost > 9 dollars | or = more."'),
     ):
-        heard = await actor.says(line)
-        assert heard.ok, heard.text
+        response = await actor.says(line)
+        assert response.ok, response.text
     return actors
 
 
@@ -76,8 +76,8 @@ async def test_the_winner_is_what_voters_read_and_the_whole_waits_for_it(world: 
     assert "Members chose another wording: P-2" in (await dan.says("/me")).text
     await dan.presses("No, keep it")
     await dan.presses("Ask a mediator")
-    assert isinstance(window := world.answer, Form)
-    assert window.fields[0].value == "Mediate on O-2: Fees"
+    assert isinstance(form := world.answer, Form)
+    assert form.fields[0].value == "Mediate on O-2: Fees"
 
 
 async def test_the_text_as_it_is_can_win(world: World) -> None:
@@ -129,7 +129,7 @@ async def test_nobody_makes_voters_read_other_words_than_those_that_win(world: W
 
 
 async def test_the_vote_of_debian_on_init_systems(world: World) -> None:
-    """2019: eight answers, the last one "Further Discussion". With the 425 published ballots the second wins."""
+    """In 2019 there were eight options, the last being "Further Discussion". The second won on 425 ballots."""
     world.stage.looks = False
     published = read((PUBLISHED / "debian-2019.txt").read_text())
     *wordings, further = published.options
@@ -138,8 +138,8 @@ async def test_the_vote_of_debian_on_init_systems(world: World) -> None:
     assert (await ana.says(f'/call "Our policy" parts:"Scope | {further}"')).ok
     for actor, wording in zip(others, wordings, strict=True):
         await world.sends(actor.request(f'/object P-1.2 "We need an answer" resolve:"{wording}"'))
-    for some in (names[7:200], names[200:]):
-        await world.sends(ana.request(f"/member import {' | '.join(f'@{name}' for name in some)}"))
+    for batch in (names[7:200], names[200:]):
+        await world.sends(ana.request(f"/member import {' | '.join(f'@{name}' for name in batch)}"))
     await world.sends(ana.request("/objection choose P-1.2"))
     ballots = [ballot for ballot, number in published.ballots.items() for _ in range(number)]
     votes = []

@@ -1,4 +1,4 @@
-"""Comments from everybody, as the surface book has them."""
+"""Views of a public comment period."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ COLOURS = "Colours need names."
 
 
 async def asked(world: World) -> tuple[Actor, Actor, Actor]:
-    """Ana asks everybody for comments on P-1. Ben is a member, and Zoe reads the channel."""
+    """Open P-1 for public comment. Ana is the proposer, Ben is a member, and Zoe is not."""
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     assert (await ana.says("/group set public:yes")).ok
     await world.passes(hours=48)
-    heard = await ana.says(f'/call "{DRAFT}" asks:comments text:"1. Use few colours." closes:"in 7 days"')
-    assert heard.ok, heard.text
+    response = await ana.says(f'/call "{DRAFT}" asks:comments text:"1. Use few colours." closes:"in 7 days"')
+    assert response.ok, response.text
     return ana, ben, world.person("zoe")
 
 
@@ -37,5 +37,5 @@ async def test_everybody_comments(world: World) -> None:
         page="here",
         name="ana",
         id="P-1",
-        change={"On the web: here. ": ""},  # This world has no pages.
+        change={"On the web: here. ": ""},  # No web server runs in this test.
     )

@@ -1,4 +1,4 @@
-"""Comments: everybody who reads a proposal can write one, and each gets an answer (RFC 2026, 6.1.2; RFC 7282, 3)."""
+"""Anyone who can read a proposal can comment and gets a response (RFC 2026, 6.1.2; RFC 7282, 3)."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ COMMENTS = '/object P-1 "Clocks drift" kind:comment'
 
 @played_once
 async def last_call(world: World) -> list[Actor]:
-    """Ana chairs; Ben, Cleo and Dan are members. P-1 is in its last call. Zoe only reads the channel."""
+    """Open P-1 as a last call chaired by Ana. Ben, Cleo and Dan are members, and Zoe is not."""
     members = await seated(world, ana=TECHNICAL, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
     assert (await members[0].says(f"/group charter propose {IETF}")).ok
     await formed(world)
-    heard = await members[0].says('/poll "Publish the draft?" kind:last-call closes:"in 14 days"')
-    assert heard.ok, heard.text
+    response = await members[0].says('/poll "Publish the draft?" kind:last-call closes:"in 14 days"')
+    assert response.ok, response.text
     return [*members, world.person("zoe")]
 
 
@@ -28,21 +28,21 @@ async def test_a_comment_from_outside_reaches_the_chair_and_gets_an_answer(world
     await ben.says("/vote P-1 live")
     assert "Add a comment" in (await zoe.says('/object P-1 "Clocks drift"')).text
     assert (await zoe.presses("Add a comment")).why is ErrorCode.INCOMPLETE, "a window asks for it"
-    heard = await zoe.says(COMMENTS)
-    assert heard.text.startswith(
+    response = await zoe.says(COMMENTS)
+    assert response.text.startswith(
         "Comment posted: “Clocks drift”\nana is asked to answer.\nIt does not block."
     )
     assert "zoe ⟦guest⟧ comments on “Publish the draft?”\nClocks drift" in (await ana.whispers("/me")).text
     await world.passes(days=14)
-    declares = '/outcome P-1 "rough consensus" "Nobody objects."'
-    assert "A comment has no answer yet.\n[1] Answer" in (await ana.says(declares)).text
+    determine = '/outcome P-1 "rough consensus" "Nobody objects."'
+    assert "A comment has no answer yet.\n[1] Answer" in (await ana.says(determine)).text
     assert (await ana.says('/object O-1 answer "Section 4 says how." stays')).ok
     assert (
         "zoe ⟦guest⟧ comments: Clocks drift\nAnswer from ana: Section 4 says how."
         in (await zoe.says("/object O-1 show")).text
     )
     assert (await zoe.says("/object O-1 resolved")).text == "Resolved. Thank you.\nClocks drift\n[1] Undo"
-    assert (await ana.says(declares)).ok
+    assert (await ana.says(determine)).ok
 
 
 async def test_who_comments_from_outside_has_no_other_right(world: World) -> None:
@@ -72,8 +72,8 @@ async def test_a_comment_is_treated_as_an_objection_of_its_author(world: World) 
 async def test_support_from_elsewhere_is_the_reason_of_the_chair(world: World) -> None:
     ana, *_ = await last_call(world)
     await world.passes(days=14)
-    heard = await ana.says('/outcome P-1 "rough consensus" "Twelve people supported it on the list."')
-    assert heard.ok, heard.text
+    response = await ana.says('/outcome P-1 "rough consensus" "Twelve people supported it on the list."')
+    assert response.ok, response.text
 
 
 async def test_who_was_removed_cannot_comment(world: World) -> None:

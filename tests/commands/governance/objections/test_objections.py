@@ -1,4 +1,4 @@
-"""Objections as people live them: raised, supported, answered, resolved, overruled and withdrawn."""
+"""Objections: raising, supporting, responding to, resolving, overruling and withdrawing them."""
 
 from __future__ import annotations
 
@@ -19,28 +19,27 @@ OBJECTS = '/object P-1 "It leaves out the islands"'
 
 @played_once
 async def five(world: World, asked: str = '/poll open "Adopt?" method:consent') -> list[Actor]:
-    """Ana coordinates and asked P-1; Ben facilitates; Cleo, Dan and Eve are members."""
+    """Open Ana's poll P-1. Ana is the coordinator, Ben a facilitator, and Cleo, Dan and Eve are members."""
     actors = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL, eve=CIVIL)
     assert (await actors[0].says("/member role @ben facilitator")).ok
-    heard = await actors[0].says(asked)
-    assert heard.ok, heard.text
+    response = await actors[0].says(asked)
+    assert response.ok, response.text
     return actors
 
 
 def result(world: World) -> str:
-    """What the card of the closed poll says."""
     return text_of(Reply(world.card("P-1").blocks))
 
 
 @played_once
 async def objected(world: World) -> list[Actor]:
-    """The five, after Cleo objected: O-1."""
+    """Open the poll and let Cleo raise objection O-1."""
     _, _, cleo, *_ = actors = await five(world)
     assert (await cleo.says(OBJECTS)).ok
     return actors
 
 
-# It is the vote, and can stop the poll
+# Effect on the poll
 
 
 async def test_an_objection_is_a_vote_and_stops_the_poll_while_it_is_open(world: World) -> None:
@@ -80,20 +79,20 @@ async def test_who_promised_a_change_is_told_until_the_proposal_is_edited(world:
     ana, _, cleo, *_ = await objected(world)
     await ana.says('/object O-1 answer "I shall name them." changes')
     await cleo.says("/object O-1 resolved")
-    asked = "cleo agrees to your change. Please edit the proposal:"
-    assert [asked in text for text in (await world.passes(days=1)).told("ana")] == [True]
+    notice = "cleo agrees to your change. Please edit the proposal:"
+    assert [notice in text for text in (await world.passes(days=1)).told("ana")] == [True]
     digest, message = (await world.passes(days=5)).told("ana")
     assert digest.startswith("Your week in Tea")
     assert "Adopt? Closes" in message, "her vote is missing, too"
-    assert asked not in message, "that was told"
+    assert notice not in message, "that was told"
     assert (await ana.says('/poll edit P-1 "Adopt section 2, with names?"')).ok
-    assert asked not in (await ana.whispers("/me")).text
+    assert notice not in (await ana.whispers("/me")).text
 
 
 async def test_a_vote_to_object_has_its_objection_and_another_vote_withdraws_it(world: World) -> None:
     _, _, cleo, *_ = await five(world)
-    heard = await cleo.says('/vote P-1 object reason:"Islands!"')
-    assert heard.text == "Objection posted: “Islands!”\nana is asked to answer.\n[1] Withdraw\nAdopt?"
+    response = await cleo.says('/vote P-1 object reason:"Islands!"')
+    assert response.text == "Objection posted: “Islands!”\nana is asked to answer.\n[1] Withdraw\nAdopt?"
     assert "Your objection is withdrawn." in (await cleo.says("/vote P-1 agree")).text
     assert "Blocked" not in result(world)
     await cleo.says('/object P-1 "Nor does it name the lakes"')
@@ -105,14 +104,14 @@ async def test_what_polls_read_of_them(world: World) -> None:
     *_, dan, eve = await objected(world)
     await dan.says("/object O-1 support")
     await eve.says('/object P-1 "Too dear"')
-    raised = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
-    assert raised.standing == raised.unanswered == ("O-1", "O-2")
-    assert raised.latest is not None
-    assert (raised.latest.name, raised.latest.text) == ("eve", "Too dear")
-    assert len(raised.holders) == 3, "they never count as in favour"
+    summary = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
+    assert summary.standing == summary.unanswered == ("O-1", "O-2")
+    assert summary.latest is not None
+    assert (summary.latest.name, summary.latest.text) == ("eve", "Too dear")
+    assert len(summary.holders) == 3, "they never count as in favour"
     await eve.says("/object O-2 withdraw")
-    raised = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
-    assert raised.standing == ("O-1",)
+    summary = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
+    assert summary.standing == ("O-1",)
 
 
 async def test_in_a_vote_it_counts_as_no_and_votes_decide(world: World) -> None:
@@ -131,8 +130,10 @@ async def test_a_comment_never_blocks(world: World) -> None:
     assert "Only members can object." in (await zoe.says(OBJECTS)).text
     await zoe.says("/member join government role:observer")
     assert "you can add a comment" in (await zoe.says(OBJECTS)).text, "observers cannot vote"
-    heard = await zoe.says('/object P-1 "It is long" kind:concern')
-    assert heard.text.startswith("Comment posted: “It is long”\nana is asked to answer.\nIt does not block.")
+    response = await zoe.says('/object P-1 "It is long" kind:concern')
+    assert response.text.startswith(
+        "Comment posted: “It is long”\nana is asked to answer.\nIt does not block."
+    )
     assert "comment" not in result(world)
     assert "A comment does not block" in (await ana.says('/object O-1 overrule "No"')).text
     await cleo.says("/vote P-1 agree")
@@ -149,7 +150,7 @@ async def test_an_objection_in_the_last_day_gives_more_time_once(world: World) -
     assert (await cleo.says(OBJECTS)).ok
     assert "later than planned: there is a new objection." in result(world)
     closes = world.now + timedelta(hours=48)
-    assert [said["closes"] for said in await facts(world, "poll.put-off")] == [
+    assert [entry["closes"] for entry in await facts(world, "poll.put-off")] == [
         f"{closes:%Y-%m-%dT%H:%M}:00.000000Z"
     ]
     await ana.says('/object O-1 answer "Page 2" stays')
@@ -178,7 +179,7 @@ async def test_at_the_instant_of_the_close_it_is_too_late(world: World) -> None:
         assert "Too late: this poll closed" in text_of(await at_once(world, closes, dan, line))
 
 
-# Who may do what
+# Permissions
 
 
 async def test_who_answers_resolves_and_overrules(world: World) -> None:
@@ -191,17 +192,17 @@ async def test_who_answers_resolves_and_overrules(world: World) -> None:
         (eve, "/object O-1 withdraw"),
         (ana, '/object O-1 overrule "No"'),
     ):
-        heard = await actor.says(line)
-        assert heard.why is ErrorCode.NOT_ALLOWED, (line, heard.text)
+        response = await actor.says(line)
+        assert response.why is ErrorCode.NOT_ALLOWED, (line, response.text)
     assert "Only ana or a facilitator can answer" in (await eve.says('/object O-1 answer "No" stays')).text
     await ana.says("/member role @dan facilitator")
-    heard = await dan.says('/object O-1 overrule "No"')
-    assert heard.text == "Only a neutral facilitator can overrule it. You supported an objection."
+    response = await dan.says('/object O-1 overrule "No"')
+    assert response.text == "Only a neutral facilitator can overrule it. You supported an objection."
     assert (await ben.says('/object O-1 overrule "Page 4"')).ok
-    heard = await cleo.says('/object P-1 "But the islands"')
-    assert heard.text == "ben overruled your objection. You can add a comment.\n[1] Add a comment"
-    heard = await cleo.says('/vote P-1 object "But the islands"')
-    assert heard.text == "ben overruled your objection, so it does not block.\n[1] Withdraw\nAdopt?"
+    response = await cleo.says('/object P-1 "But the islands"')
+    assert response.text == "ben overruled your objection. You can add a comment.\n[1] Add a comment"
+    response = await cleo.says('/vote P-1 object "But the islands"')
+    assert response.text == "ben overruled your objection, so it does not block.\n[1] Withdraw\nAdopt?"
 
 
 async def test_a_facilitator_answers_for_who_objects_to_their_own_question(world: World) -> None:
@@ -209,9 +210,9 @@ async def test_a_facilitator_answers_for_who_objects_to_their_own_question(world
     await ana.says(OBJECTS)
     await ana.says('/poll open "Print it?" method:consent')
     await cleo.says('/object P-2 "Too dear"')
-    waits = (await ben.whispers("/inbox")).text
-    assert "ana objects to “Adopt?”" in waits
-    assert "cleo objects" not in waits, "that is for Ana to answer"
+    inbox = (await ben.whispers("/inbox")).text
+    assert "ana objects to “Adopt?”" in inbox
+    assert "cleo objects" not in inbox, "that is for Ana to answer"
 
 
 async def test_each_sees_the_buttons_of_what_they_can_do(world: World) -> None:
@@ -238,13 +239,15 @@ async def test_who_supports_hears_that_nobody_objects_any_more(world: World) -> 
 
 async def test_it_stands_in_the_daily_message_and_in_the_digest(world: World) -> None:
     ana, *_ = await objected(world)
-    heard = await world.passes(days=1)
-    assert any("cleo objects to “Adopt?”" in text for text in heard.told("ana"))
-    heard = await world.passes(days=5)
-    assert any("cleo waits for an answer to an objection: Adopt?" in text for text in heard.told("ana"))
-    heard = await ana.says('/object O-1 answer "Page 2" stays')
-    told = (*heard.told("cleo"), *(await world.passes(hours=1)).told("cleo"))
-    assert any("ana answered your objection: Page 2" in text for text in told), "at once: it closes tomorrow"
+    response = await world.passes(days=1)
+    assert any("cleo objects to “Adopt?”" in text for text in response.told("ana"))
+    response = await world.passes(days=5)
+    assert any("cleo waits for an answer to an objection: Adopt?" in text for text in response.told("ana"))
+    response = await ana.says('/object O-1 answer "Page 2" stays')
+    messages = (*response.told("cleo"), *(await world.passes(hours=1)).told("cleo"))
+    assert any("ana answered your objection: Page 2" in text for text in messages), (
+        "at once: it closes tomorrow"
+    )
 
 
 async def test_who_left_can_object_again_once_they_are_back(world: World) -> None:
@@ -273,8 +276,8 @@ async def test_the_same_objection_to_a_changed_question_is_a_new_vote(world: Wor
 async def test_an_objection_is_found_by_its_poll(world: World) -> None:
     ana, ben, cleo, *_ = await objected(world)
     await ben.says('/object P-1 "Too long"')
-    asked = await ana.says('/objection P-1 answer "Page 2" stays')
-    assert asked.text.startswith("Which one do you mean?")
+    response = await ana.says('/objection P-1 answer "Page 2" stays')
+    assert response.text.startswith("Which one do you mean?")
     assert (await cleo.says("/object P-1 withdraw")).text.startswith("Withdrawn.")
     assert (await ana.says('/objection P-1 answer "Page 2" stays')).text.startswith("Answer sent: “Page 2”")
 
@@ -286,7 +289,7 @@ async def test_typed_alone_it_offers_the_open_proposals(world: World) -> None:
     assert "Object to P-1" in text_of(world.answer)
 
 
-# What holds whatever happens
+# Invariants
 
 
 async def test_the_words_are_beside_the_record_and_not_in_it(world: World) -> None:
@@ -304,16 +307,16 @@ async def test_an_objection_of_another_group_is_none(world: World) -> None:
 
 async def test_many_object_at_once(world: World) -> None:
     actors = await five(world)
-    answers = await asyncio.gather(*(world.sends(actor.request(OBJECTS)) for actor in actors))
-    assert all(isinstance(answer, Reply) and answer.accepted for answer in answers)
-    raised = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
-    assert len(raised.standing) == 5
+    responses = await asyncio.gather(*(world.sends(actor.request(OBJECTS)) for actor in actors))
+    assert all(isinstance(response, Reply) and response.accepted for response in responses)
+    summary = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
+    assert len(summary.standing) == 5
 
 
 async def test_who_supports_an_open_objection_has_taken_part(world: World) -> None:
     ana, ben, cleo, dan, eve = await objected(world)
-    heard = await dan.says("/object O-1 support")
-    assert "2 of 5 voted" in heard.post()
+    response = await dan.says("/object O-1 support")
+    assert "2 of 5 voted" in response.post()
     assert (await dan.says("/vote")).text.startswith("No poll waits for your vote.")
     for actor in (ana, ben, eve):
         await actor.says("/vote P-1 agree")
@@ -327,9 +330,9 @@ async def test_a_withdrawn_objection_is_no_vote_any_more(world: World) -> None:
     ana, _, cleo, *_ = await five(world)
     await ana.says("/vote P-1 agree")
     await cleo.says(OBJECTS)
-    heard = await cleo.says("/object O-1 withdraw")
-    assert heard.text == "Withdrawn.\nIt leaves out the islands\n[1] Agree  [2] Stand aside  [3] Undo"
-    assert "1 of 5 voted" in heard.post()
+    response = await cleo.says("/object O-1 withdraw")
+    assert response.text == "Withdrawn.\nIt leaves out the islands\n[1] Agree  [2] Stand aside  [3] Undo"
+    assert "1 of 5 voted" in response.post()
     await world.passes(days=7)
     assert "object" not in (await ana.says("/poll P-1 votes")).text
 

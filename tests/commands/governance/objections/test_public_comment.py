@@ -1,4 +1,4 @@
-"""What published bodies asked everybody, played here: comments that hold the next call, and a letter."""
+"""Public comment periods and sign-on letters, modelled on published cases."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from tests.support.scenarios.poll_group import in_a_row
 from tests.support.scenarios.public_comment import public
 
 CHANGES = range(1, 9)
-"""Of the 11 comments on CSS Cascade 3, these changed the text; two did not, and one waited (W3C, 2015 to 2018)."""
+"""The comments on CSS Cascade 3 that changed the text. Of 11, two did not and one was deferred (W3C, 2015 to 2018).
+"""
 
 
 def card(world: World) -> str:
@@ -20,10 +21,10 @@ def card(world: World) -> str:
 
 async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(world: World) -> None:
     ana, ben = await public(world)
-    heard = await ana.says(
+    response = await ana.says(
         '/call "How styles cascade" asks:comments text:"Layers come last." closes:"in 7 days"'
     )
-    assert heard.ok, heard.text
+    assert response.ok, response.text
     assert world.card("P-1").standing is Tone.OPEN, "a forum tags its post so"
     for number in range(1, 12):
         person = world.person(f"reader{number}")
@@ -31,8 +32,8 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
     assert "11 comments wait for an answer: How styles cascade" in (await ana.whispers("/me")).text
     await world.passes(days=7)
     for number in range(1, 11):
-        becomes = "changes" if number in CHANGES else "stays"
-        assert (await ana.says(f'/objection answer O-{number} "See point {number}." {becomes}')).ok
+        resolution = "changes" if number in CHANGES else "stays"
+        assert (await ana.says(f'/objection answer O-{number} "See point {number}." {resolution}')).ok
     assert "**Closed.** 1 comment waits for an answer." in card(world)
     assert world.card("P-1").standing is Tone.OVER, "it neither passes nor fails"
     for line in (
@@ -41,11 +42,11 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
         '/poll "How styles cascade" method:comments',
         '/poll "Do styles cascade?" like:P-1',
     ):
-        refused = await ana.says(line)
-        assert refused.text == "1 comment has no answer yet.\n[1] Answer", line
+        rejected = await ana.says(line)
+        assert rejected.text == "1 comment has no answer yet.\n[1] Answer", line
     assert (await ben.says('/poll "Tea?"')).ok, "other polls wait for no comment"
-    heard = await ana.says('/objection answer O-11 "That is for the next version." stays')
-    assert "All comments have an answer.\n[1] Ask members" in heard.text
+    response = await ana.says('/objection answer O-11 "That is for the next version." stays')
+    assert "All comments have an answer.\n[1] Ask members" in response.text
     assert (await ana.says('/call "How styles cascade" like:P-1 text:"Layers come first."')).ok
     changed = (await ben.says("/poll P-3")).text
     assert (
@@ -59,7 +60,7 @@ async def test_the_same_letter_forty_times_has_one_answer_and_abuse_is_hidden(wo
     ana, _ = await public(world)
     assert (await ana.says('/call "Draft" asks:comments answers:together closes:"in 7 days"')).ok
     senders = world.people(*(f"sender{number}" for number in range(40)))
-    await in_a_row(world, ((each, '/comment P-1 "Stop this draft!"') for each in senders))
+    await in_a_row(world, ((sender, '/comment P-1 "Stop this draft!"') for sender in senders))
     for name in ("eve", "fay", "gus"):
         assert (await world.person(name).says(f'/comment P-1 "{name} is a fool"')).ok
     assert (await ana.says('/objection hide O-41 "It insults somebody."')).ok
@@ -85,8 +86,8 @@ async def test_a_letter_lists_each_organisation_once(world: World) -> None:
         )
     ).ok
     for number in range(1, 17):
-        signs = f'/poll sign P-1 organisation "Network {number}"'
-        assert (await world.person(f"head{number}").says(signs)).ok
+        command = f'/poll sign P-1 organisation "Network {number}"'
+        assert (await world.person(f"head{number}").says(command)).ok
     assert (await world.person("deputy").says('/poll sign P-1 organisation "network  16"')).ok
     assert (await ben.says("/poll sign P-1 myself")).ok
     assert "Signed: 16 organisations ⟦16 not confirmed⟧, 1 person." in card(world)

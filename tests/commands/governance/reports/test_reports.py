@@ -1,4 +1,4 @@
-"""A report for any period: nobody copies its numbers, and who waits for it gets it."""
+"""Reports for any period: their figures, their schedule and their recipients."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ KUBERNETES = (
     "What work did the WG do this year that should be highlighted?",
     "Are there any areas and/or subprojects that your group needs help with (e.g. fewer than 2 active OWNERS)?",
 )
-"""What its steering committee asks each working group once a year."""
+"""The questions that the Kubernetes steering committee asks each working group once a year."""
 
 
 def on(year: int, month: int, day: int) -> datetime:
@@ -28,7 +28,7 @@ def on(year: int, month: int, day: int) -> datetime:
 
 @played_once
 async def three(world: World) -> list[Actor]:
-    """Without digests: time passes faster."""
+    """Add three members and disable the digest, which makes advancing the clock faster."""
     ana, *others = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     await says(ana, "/digest schedule never")
     return [ana, *others]
@@ -41,7 +41,7 @@ async def window(actor: Actor, label: str) -> Form:
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
+    ("text", "expected"),
     {
         "2026": "2026",
         "last year": "2026",
@@ -67,17 +67,17 @@ async def window(actor: Actor, label: str) -> Form:
         "since march": "2027-03-01..2027-10-05",
     }.items(),
 )
-def test_periods_look_back(typed: str, meant: str) -> None:
-    period = read_period(typed, date(2027, 10, 5))
-    assert str(period) == meant
-    assert read_period(meant, date(2040, 1, 1)) == period, "as buttons and the record have it"
+def test_periods_look_back(text: str, expected: str) -> None:
+    period = read_period(text, date(2027, 10, 5))
+    assert str(period) == expected
+    assert read_period(expected, date(2040, 1, 1)) == period, "as buttons and the record have it"
 
 
 async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     ana, ben, cleo = await three(world)
     await says(ana, '/poll "Tea?"', '/poll "Milk?"', '/poll "Sugar?" method:consent', '/poll "Salt?"')
-    for each in (ana, ben):
-        await says(each, "/vote P-1 yes", "/vote P-2 yes", "/vote P-3 agree", "/vote P-4 no")
+    for actor in (ana, ben):
+        await says(actor, "/vote P-1 yes", "/vote P-2 yes", "/vote P-3 agree", "/vote P-4 no")
     await says(cleo, "/vote P-1 yes", '/object P-3 "Too sweet"')
     await says(ana, '/objection answer O-1 "One spoon" stays')
     await says(cleo, "/objection accept O-1")
@@ -100,9 +100,9 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
         "Voted: government 100 %, private sector 100 %, civil society 25 %.\nObjections: 1, answered.\n"
         "Members: 4.\nUse of powers: 1 person removed.\nActions by label\nC5 Trust: 1 done, 1 under way. 1 is late."
     ), year
-    now = (await cleo.says("/report")).text
-    assert now.startswith("Tea, 2027\nNo decisions.\nEarlier decisions: 1 done.\nMembers: 3.")
-    assert "This time is not over." in now
+    current = (await cleo.says("/report")).text
+    assert current.startswith("Tea, 2027\nNo decisions.\nEarlier decisions: 1 done.\nMembers: 3.")
+    assert "This time is not over." in current
     await cleo.presses("2026")
     copied = (await cleo.presses("Copy as text")).text
     assert "D-2 Milk? Passed. Under way, late." in copied
@@ -121,8 +121,8 @@ async def test_what_was_set_aside_is_no_decision_in_a_report(world: World) -> No
     await says(dan, '/decision challenge D-1 "Money"')
     await says(ana, '/decision answer D-1 "Enough"')
     await says(dan, '/decision appeal D-1 "Not enough"')
-    for each in (world.person("eve"), ben):
-        await says(each, "/decision sign D-1")
+    for actor in (world.person("eve"), ben):
+        await says(actor, "/decision sign D-1")
     await says(world.person("cleo"), '/decision rule D-1 set-aside "Nobody weighed it"')
     assert "no longer counts" in (await dan.says('/action "Do it" decision:D-1')).text
     assert "No decisions." in (await dan.says("/report 2026")).text
@@ -137,10 +137,12 @@ async def test_apache_who_owes_january_and_reports_in_february_owes_april_again(
         '/report schedule "every 3 months" receiver:Board questions:"Any issues for the board?"'
     )
     assert "The next one is due on Fri 1 Jan" in saved.text
-    asked = [
-        each for each in (await world.passes_until(on(2027, 2, 3))).told("ana") if "Write report" in each
+    reminders = [
+        message
+        for message in (await world.passes_until(on(2027, 2, 3))).told("ana")
+        if "Write report" in message
     ]
-    assert len(asked) == 5, "each week"
+    assert len(reminders) == 5, "each week"
     assert "Write report" not in (await ben.says("/inbox")).text
 
     assert "Board waits for a report: October to December 2026" in (await ana.says("/inbox")).text
@@ -148,7 +150,9 @@ async def test_apache_who_owes_january_and_reports_in_february_owes_april_again(
     assert "It goes to Board, too." in sent.text
     for channel in ("#main", "#board"):
         (post,) = (
-            each.text for each in sent.step.posts if each.channel == channel and "Any issues" in each.text
+            candidate.text
+            for candidate in sent.step.posts
+            if candidate.channel == channel and "Any issues" in candidate.text
         )
         assert post.startswith(
             "Tea, October to December 2026\nNo decisions.\nMembers: 3.\nAny issues for the board?\nNone."
@@ -156,7 +160,9 @@ async def test_apache_who_owes_january_and_reports_in_february_owes_april_again(
     assert "Sent by ana" in (await ben.says('/report "q4 2026"')).text
     assert "Report sent" in (await ben.says("/record show")).text
 
-    assert not any("Write report" in each for each in (await world.passes_until(on(2027, 3, 31))).told("ana"))
+    assert not any(
+        "Write report" in message for message in (await world.passes_until(on(2027, 3, 31))).told("ana")
+    )
     await world.passes_until(on(2027, 4, 1))
     assert "January to March 2027" in (await ana.says("/inbox")).text
     await world.passes_until(on(2027, 7, 1))
@@ -181,7 +187,7 @@ async def test_kubernetes_asks_its_working_groups_two_questions_a_year(world: Wo
     assert (await ana.fills(form, first="A new guide", second="No")).ok
     assert f"{KUBERNETES[0]}\nA new guide\n{KUBERNETES[1]}\nNo" in (await ben.says("/report 2026")).text
     assert not any(
-        "Write report" in each for each in (await world.passes_until(on(2027, 12, 31))).told("ana")
+        "Write report" in message for message in (await world.passes_until(on(2027, 12, 31))).told("ana")
     )
     await world.passes_until(on(2028, 1, 3))
     assert "A report is due: 2027" in (await ana.says("/inbox")).text

@@ -1,4 +1,4 @@
-"""§21: follow-up and reports."""
+"""Views of implementation status and reports."""
 
 from __future__ import annotations
 

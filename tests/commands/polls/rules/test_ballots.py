@@ -1,4 +1,4 @@
-"""What people type is read as the choice they mean, or asked again."""
+"""Parsing of ballots and validation of option labels."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 
 @pytest.mark.parametrize(
     "method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CALL, VotingMethod.ROUGH]
 )
-def test_every_answer_can_be_typed_as_it_is_shown(method: VotingMethod, language: str) -> None:
+def test_every_choice_parses_from_its_displayed_label(method: VotingMethod, language: str) -> None:
     for choice in list_choices(PollRules(method)):
         for words in (answers((), (choice,)), format_button_label((), choice)):
             shown = format_text(Text("{words}", words=words), UserLocale(language, "UTC"), PlainMarkup())
@@ -41,7 +41,7 @@ def test_every_answer_can_be_typed_as_it_is_shown(method: VotingMethod, language
 
 
 @pytest.mark.parametrize(
-    ("typed", "vote", "reason"),
+    ("text", "vote", "reason"),
     [
         ("yes, but only in May", YES, "but only in May"),
         ("no problem", NO, "problem"),
@@ -50,27 +50,27 @@ def test_every_answer_can_be_typed_as_it_is_shown(method: VotingMethod, language
         ("for now no", "", "for now no"),
     ],
 )
-def test_a_text_is_split_to_fill_in_the_ballot(typed: str, vote: str, reason: str) -> None:
-    assert split_vote(PollRules(VotingMethod.VOTE), (), typed) == (vote, reason)
+def test_text_is_split_into_vote_and_reason(text: str, vote: str, reason: str) -> None:
+    assert split_vote(PollRules(VotingMethod.VOTE), (), text) == (vote, reason)
 
 
 @pytest.mark.parametrize(
-    ("method", "typed"),
+    ("method", "text"),
     [
-        *((VotingMethod.VOTE, typed) for typed in ("no problem", "ye", "+1", "👍", "agree")),
+        *((VotingMethod.VOTE, text) for text in ("no problem", "ye", "+1", "👍", "agree")),
         (VotingMethod.CONSENT, "no"),
     ],
 )
-def test_other_words_are_no_ballot(method: VotingMethod, typed: str) -> None:
-    """A "no" to a consent poll is not an objection: that is an argued reason."""
-    with pytest.raises(InvalidChoiceError) as refused:
-        read_choice(PollRules(method), (), typed)
-    assert refused.value.fault is ChoiceFault.UNKNOWN
-    assert refused.value.candidates == list_choices(PollRules(method))
+def test_unrecognized_words_are_rejected(method: VotingMethod, text: str) -> None:
+    """A "no" in a consent poll is not an objection, because an objection needs a reason."""
+    with pytest.raises(InvalidChoiceError) as error:
+        read_choice(PollRules(method), (), text)
+    assert error.value.fault is ChoiceFault.UNKNOWN
+    assert error.value.candidates == list_choices(PollRules(method))
 
 
 @pytest.mark.parametrize(
-    ("typed", "choice"),
+    ("text", "choice"),
     [
         ("Nairobi", "#2"),
         ("  nairobi ", "#2"),
@@ -83,15 +83,15 @@ def test_other_words_are_no_ballot(method: VotingMethod, typed: str) -> None:
         ("20 days", "#6"),
     ],
 )
-def test_an_option_is_named_by_label_or_number(typed: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.CHOICE), CITIES, typed) == choice
+def test_option_matches_by_label_or_number(text: str, choice: str) -> None:
+    assert read_choice(PollRules(VotingMethod.CHOICE), CITIES, text) == choice
 
 
 LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
 
 
 @pytest.mark.parametrize(
-    ("typed", "choice"),
+    ("text", "choice"),
     [
         ("pizza", "#1"),
         ("Pizza 🍕", "#1"),
@@ -101,12 +101,12 @@ LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
         ("3️⃣", "#3"),
     ],
 )
-def test_emoji_are_no_part_of_a_name(typed: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, typed) == choice
+def test_emoji_are_ignored_when_matching(text: str, choice: str) -> None:
+    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, text) == choice
 
 
 @pytest.mark.parametrize(
-    ("typed", "choice"),
+    ("text", "choice"),
     [
         ("*Pizza!*", "#1"),
         ("`sushi`", "#2"),
@@ -114,84 +114,84 @@ def test_emoji_are_no_part_of_a_name(typed: str, choice: str) -> None:
         ("(3)", "#3"),
     ],
 )
-def test_signs_around_an_answer_are_no_part_of_it(typed: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, typed) == choice
+def test_surrounding_punctuation_is_ignored(text: str, choice: str) -> None:
+    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, text) == choice
 
 
-def test_options_may_differ_in_their_emoji_only() -> None:
+def test_options_may_differ_only_in_emoji() -> None:
     teams = ("🔴 Team", "🔵 Team", "👍", "👎")
     check_options(teams)
-    assert [read_choice(PollRules(VotingMethod.CHOICE), teams, typed) for typed in teams] == [
+    assert [read_choice(PollRules(VotingMethod.CHOICE), teams, text) for text in teams] == [
         "#1",
         "#2",
         "#3",
         "#4",
     ]
-    with pytest.raises(InvalidChoiceError) as refused:
+    with pytest.raises(InvalidChoiceError) as error:
         read_choice(PollRules(VotingMethod.CHOICE), teams, "team")
-    assert refused.value.candidates == ("#1", "#2")
+    assert error.value.candidates == ("#1", "#2")
 
 
 @pytest.mark.parametrize(
-    ("typed", "fault", "candidates"),
+    ("text", "code", "candidates"),
     [
         (
             "no",
             ChoiceFault.UNKNOWN,
             list_choices(PollRules(VotingMethod.CHOICE), CITIES),
-        ),  # not "Northern route"
+        ),  # A prefix of "Northern route" does not match.
         ("7", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
         ("#7", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
         ("#0", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
-        ("2", ChoiceFault.AMBIGUOUS, ("#2", "#5")),  # the second, or "2 weeks"
+        ("2", ChoiceFault.AMBIGUOUS, ("#2", "#5")),  # The second option, or "2 weeks".
         ("", ChoiceFault.EMPTY, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
         ("1|2", ChoiceFault.SEVERAL, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
     ],
 )
-def test_a_choice_that_is_not_clear_is_asked_again(
-    typed: str, fault: ChoiceFault, candidates: tuple[str, ...]
+def test_invalid_choice_reports_code_and_candidates(
+    text: str, code: ChoiceFault, candidates: tuple[str, ...]
 ) -> None:
-    with pytest.raises(InvalidChoiceError) as refused:
-        read_choice(PollRules(VotingMethod.CHOICE), CITIES, typed)
-    assert (refused.value.fault, refused.value.candidates) == (fault, candidates)
+    with pytest.raises(InvalidChoiceError) as error:
+        read_choice(PollRules(VotingMethod.CHOICE), CITIES, text)
+    assert (error.value.fault, error.value.candidates) == (code, candidates)
 
 
 @pytest.mark.parametrize(
-    ("typed", "choice"),
+    ("text", "choice"),
     [
         ("nairobi", "#2"),
         ("Nairobi, Montevideo", "#2|#3"),
         ("3, #2, nairobi", "#2|#3"),
-        ("Geneva, Switzerland", "#1"),  # one label with a comma
+        ("Geneva, Switzerland", "#1"),  # One label that contains a comma.
         ("Geneva, Switzerland | 3 ", "#1|#3"),
         ("#3|#1|", "#1|#3"),
         ("abstain", ABSTAIN),
     ],
 )
-def test_several_are_approved(typed: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.APPROVAL), CITIES, typed) == choice
+def test_approval_ballot_accepts_several_options(text: str, choice: str) -> None:
+    assert read_choice(PollRules(VotingMethod.APPROVAL), CITIES, text) == choice
 
 
 @pytest.mark.parametrize(
-    ("typed", "fault"),
+    ("text", "code"),
     [("nairobi|abstain", ChoiceFault.SEVERAL), (" , ", ChoiceFault.EMPTY), ("|", ChoiceFault.EMPTY)],
 )
-def test_approvals_that_make_no_sense(typed: str, fault: ChoiceFault) -> None:
-    with pytest.raises(InvalidChoiceError) as refused:
-        read_choice(PollRules(VotingMethod.APPROVAL), CITIES, typed)
-    assert refused.value.fault is fault
+def test_invalid_approval_ballot_is_rejected(text: str, code: ChoiceFault) -> None:
+    with pytest.raises(InvalidChoiceError) as error:
+        read_choice(PollRules(VotingMethod.APPROVAL), CITIES, text)
+    assert error.value.fault is code
 
 
-def test_a_button_means_its_number_even_where_labels_are_numbers() -> None:
+def test_option_key_is_unambiguous_with_numeric_labels() -> None:
     swapped = ("2", "1", "2026")
     assert read_choice(PollRules(VotingMethod.CHOICE), swapped, "#1") == "#1"
     assert read_choice(PollRules(VotingMethod.CHOICE), swapped, "2026") == "#3"
-    with pytest.raises(InvalidChoiceError) as refused:
+    with pytest.raises(InvalidChoiceError) as error:
         read_choice(PollRules(VotingMethod.CHOICE), swapped, "1")
-    assert refused.value.candidates == ("#1", "#2")
+    assert error.value.candidates == ("#1", "#2")
 
 
-def test_an_option_of_its_own_for_abstaining_takes_the_place_of_ours() -> None:
+def test_abstention_option_replaces_built_in_abstention() -> None:
     assert list_choices(PollRules(VotingMethod.CHOICE), ("Yes", "No")) == ("#1", "#2", ABSTAIN)
     assert list_choices(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention")) == ("#1", "#2")
     assert read_choice(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention"), "abstain") == "#2"
@@ -200,13 +200,13 @@ def test_an_option_of_its_own_for_abstaining_takes_the_place_of_ours() -> None:
     )
 
 
-def test_what_a_stored_choice_holds() -> None:
+def test_stored_choice_splits_into_individual_choices() -> None:
     assert picks("#1|#3") == ("#1", "#3")
     assert picks(YES) == (YES,)
 
 
 @pytest.mark.parametrize(
-    ("options", "fault", "labels"),
+    ("options", "code", "labels"),
     [
         ((), OptionsFault.FEW, ()),
         (("Geneva",), OptionsFault.FEW, ("Geneva",)),
@@ -216,19 +216,19 @@ def test_what_a_stored_choice_holds() -> None:
         (("a|b", "Nairobi"), OptionsFault.MISLEADING, ("a|b",)),
     ],
 )
-def test_options_that_could_not_be_told_apart(
-    options: tuple[str, ...], fault: OptionsFault, labels: tuple[str, ...]
+def test_invalid_option_labels_are_rejected(
+    options: tuple[str, ...], code: OptionsFault, labels: tuple[str, ...]
 ) -> None:
-    with pytest.raises(BadOptions) as refused:
+    with pytest.raises(BadOptions) as error:
         check_options(options)
-    assert (refused.value.fault, refused.value.labels) == (fault, labels)
+    assert (error.value.fault, error.value.labels) == (code, labels)
 
 
 words = st.text(st.sampled_from("abAé12 ,#'-"), max_size=6)
 labels = st.lists(words | st.sampled_from(["abstain", "Yes", "1", "2"]), max_size=5)
 
 
-def allowed(options: list[str]) -> bool:
+def are_valid_options(options: list[str]) -> bool:
     try:
         check_options(options)
     except BadOptions:
@@ -236,24 +236,22 @@ def allowed(options: list[str]) -> bool:
     return True
 
 
-@given(st.sampled_from(FIRST), labels.filter(allowed), st.text(CHARACTERS) | words)
-def test_reading_what_is_stored_gives_the_same(method: VotingMethod, options: list[str], typed: str) -> None:
-    known = list_choices(PollRules(method), options)
+@given(st.sampled_from(FIRST), labels.filter(are_valid_options), st.text(CHARACTERS) | words)
+def test_stored_choice_parses_to_itself(method: VotingMethod, options: list[str], text: str) -> None:
+    valid_choices = list_choices(PollRules(method), options)
     try:
-        choice = read_choice(PollRules(method), options, typed)
-    except InvalidChoiceError as refused:
-        choice = refused.candidates[0]
-    assert set(picks(choice)) <= set(known)
-    assert [read_choice(PollRules(method), options, stored) for stored in (choice, *known)] == [
+        choice = read_choice(PollRules(method), options, text)
+    except InvalidChoiceError as error:
+        choice = error.candidates[0]
+    assert set(picks(choice)) <= set(valid_choices)
+    assert [read_choice(PollRules(method), options, stored) for stored in (choice, *valid_choices)] == [
         choice,
-        *known,
+        *valid_choices,
     ]
 
 
-@given(labels.filter(allowed), st.data())
-def test_every_option_can_be_named_by_its_label_unless_it_is_also_a_number(
-    options: list[str], data: st.DataObject
-) -> None:
-    number, text = data.draw(st.sampled_from(list(enumerate(options, 1))))
-    if not text.strip().isdigit():
-        assert read_choice(PollRules(VotingMethod.CHOICE), options, text) == f"#{number}"
+@given(labels.filter(are_valid_options), st.data())
+def test_every_non_numeric_label_matches_its_option(options: list[str], data: st.DataObject) -> None:
+    number, label = data.draw(st.sampled_from(list(enumerate(options, 1))))
+    if not label.strip().isdigit():
+        assert read_choice(PollRules(VotingMethod.CHOICE), options, label) == f"#{number}"

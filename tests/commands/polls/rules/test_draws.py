@@ -1,10 +1,10 @@
-"""Ties in polls, and what comes out once a draw or a casting vote broke them."""
+"""Breaking tied polls by a random draw or a casting vote."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
-from random import Random  # noqa: TID251 - only its type
+from random import Random  # noqa: TID251 - used only as a type
 
 import pytest
 from hypothesis import given
@@ -23,44 +23,44 @@ from commands.polls.tally.elections import BallotSet, Ranked
 from commands.polls.tally.methods import count
 from tests.support.poll_cases import OPTIONS, counts, roll
 
-BY_DRAW = (TallyMethod.IRV, TallyMethod.SCHULZE, TallyMethod.SCOTTISH_STV)
+METHODS_WITH_DRAW = (TallyMethod.IRV, TallyMethod.SCHULZE, TallyMethod.SCOTTISH_STV)
 VALUES = ("3 7 21 30", "9319.5")
 
 
-def held(method: VotingMethod, **groups: Mapping[str, int]) -> PollResult:
-    return ruled(PollRules(method), **groups)
+def count_by_method(method: VotingMethod, **groups: Mapping[str, int]) -> PollResult:
+    return count_by_rules(PollRules(method), **groups)
 
 
-def ruled(rules: PollRules, **groups: Mapping[str, int]) -> PollResult:
+def count_by_rules(rules: PollRules, **groups: Mapping[str, int]) -> PollResult:
     sizes = roll(**{name: sum(ballots.values()) for name, ballots in groups.items()})
     return tally(rules, OPTIONS, sizes, counts(**groups))
 
 
 @pytest.mark.parametrize("method", [VotingMethod.CHOICE, VotingMethod.APPROVAL])
-def test_whoever_was_drawn_first_of_those_that_tie_wins(method: VotingMethod) -> None:
-    result = held(method, government={"#1": 2, "#3": 2, "#2": 1})
-    drawn = to_draw(PollRules(method), OPTIONS, result)
-    assert drawn == ("#1", "#3")
-    done = after_draw(PollRules(method), OPTIONS, result, (), ("#3", "#1"))
-    assert (done.passed, done.winners) == (True, ("#3",))
+def test_first_drawn_tied_option_wins(method: VotingMethod) -> None:
+    result = count_by_method(method, government={"#1": 2, "#3": 2, "#2": 1})
+    pool = to_draw(PollRules(method), OPTIONS, result)
+    assert pool == ("#1", "#3")
+    resolved = after_draw(PollRules(method), OPTIONS, result, (), ("#3", "#1"))
+    assert (resolved.passed, resolved.winners) == (True, ("#3",))
 
 
-def test_points_that_tie_are_drawn_too() -> None:
-    result = held(VotingMethod.SCORE, government={"#1=5|#2=4": 1, "#2=1": 1})
+def test_draw_breaks_tie_on_points() -> None:
+    result = count_by_method(VotingMethod.SCORE, government={"#1=5|#2=4": 1, "#2=1": 1})
     assert to_draw(PollRules(VotingMethod.SCORE), OPTIONS, result) == ("#1", "#2")
-    done = after_draw(PollRules(VotingMethod.SCORE), OPTIONS, result, (), ("#2", "#1"))
-    assert (done.passed, done.winners) == (True, ("#2",))
+    resolved = after_draw(PollRules(VotingMethod.SCORE), OPTIONS, result, (), ("#2", "#1"))
+    assert (resolved.passed, resolved.winners) == (True, ("#2",))
 
 
-def test_a_draw_that_could_make_nothing_pass_is_not_offered() -> None:
+def test_no_draw_if_no_tied_option_could_pass() -> None:
     rules = PollRules(VotingMethod.CHOICE, group_threshold=Threshold.parse(">=1/2 of cast"))
-    result = ruled(rules, government={"#1": 2, "#2": 1, "#3": 1}, civil={"#1": 1, "#2": 2, "#3": 0})
+    result = count_by_rules(rules, government={"#1": 2, "#2": 1, "#3": 1}, civil={"#1": 1, "#2": 2, "#3": 0})
     assert to_draw(rules, OPTIONS, result) == ()
 
 
-def test_what_a_draw_takes_may_still_miss_what_is_asked_of_a_stakeholder_group() -> None:
+def test_drawn_option_must_still_meet_group_threshold() -> None:
     rules = PollRules(VotingMethod.CHOICE, group_threshold=Threshold.parse(">=1/3 of cast"))
-    result = ruled(
+    result = count_by_rules(
         rules, government={"#1": 2, "#2": 3}, civil={"#1": 2, "#2": 2}, tech={"#1": 2, "#2": 1, "#3": 1}
     )
     assert to_draw(rules, OPTIONS, result) == ("#1", "#2")
@@ -83,24 +83,24 @@ def test_what_a_draw_takes_may_still_miss_what_is_asked_of_a_stakeholder_group()
         (PollRules(VotingMethod.VOTE), {"yes": 1, "no": 1}),
     ],
 )
-def test_there_is_nothing_to_draw(rules: PollRules, ballots: Mapping[str, int]) -> None:
+def test_no_draw_without_a_decisive_tie(rules: PollRules, ballots: Mapping[str, int]) -> None:
     sizes = roll(government=6)
     assert to_draw(rules, OPTIONS, tally(rules, OPTIONS, sizes, counts(government=ballots))) == ()
 
 
-def test_debians_rule_leaves_a_tie_to_a_person() -> None:
+def test_debian_tie_needs_casting_vote() -> None:
     rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN)
-    result = ruled(rules, government={"#1>#2>#3": 3, "#2>#1>#3": 3})
+    result = count_by_rules(rules, government={"#1>#2>#3": 3, "#2>#1>#3": 3})
     assert to_draw(rules, OPTIONS, result) == ()
     assert to_declare(rules, result)
 
 
-def test_ballots_that_the_rule_cannot_count_leave_it_all_to_the_draw() -> None:
+def test_draw_fills_all_seats_if_no_ballot_is_valid() -> None:
     rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.SCOTTISH_STV, places=2)
-    result = ruled(rules, government={"#1=#2=#3": 4})
+    result = count_by_rules(rules, government={"#1=#2=#3": 4})
     assert to_draw(rules, OPTIONS, result) == ("#1", "#2", "#3")
-    done = after_draw(rules, OPTIONS, result, (("#1=#2=#3", 4),), ("#3", "#1", "#2"))
-    assert (done.passed, done.winners) == (True, ("#3", "#1"))
+    resolved = after_draw(rules, OPTIONS, result, (("#1=#2=#3", 4),), ("#3", "#1", "#2"))
+    assert (resolved.passed, resolved.winners) == (True, ("#3", "#1"))
 
 
 _CHOICE = st.lists(st.sampled_from(("#1", "#2", "#3")), min_size=1, max_size=3, unique=True).map(">".join)
@@ -109,8 +109,8 @@ _ROWS = st.lists(_ROW, min_size=1, max_size=6)
 
 
 @st.composite
-def ranked(draw: st.DrawFn) -> tuple[PollRules, tuple[RollSize, ...], list[BallotCount]]:
-    counting = draw(st.sampled_from(BY_DRAW))
+def ranked_poll_strategy(draw: st.DrawFn) -> tuple[PollRules, tuple[RollSize, ...], list[BallotCount]]:
+    counting = draw(st.sampled_from(METHODS_WITH_DRAW))
     places = draw(st.integers(1, 2)) if counting is TallyMethod.SCOTTISH_STV else 1
     return (
         PollRules(VotingMethod.RANKED, counting=counting, places=places),
@@ -119,39 +119,47 @@ def ranked(draw: st.DrawFn) -> tuple[PollRules, tuple[RollSize, ...], list[Ballo
     )
 
 
-def outside(rules: PollRules, kept: Sequence[tuple[str, int]], sources: Sequence[str]) -> tuple[str, ...]:
-    """Who wins by `convenor count`, which knows nothing of polls."""
-    election = BallotSet(OPTIONS, {Ranked(tiers_of(choice)): n for choice, n in kept}, rules.places)
+def recount_winners(
+    rules: PollRules, ranking_counts: Sequence[tuple[str, int]], sources: Sequence[str]
+) -> tuple[str, ...]:
+    """Return the winners according to `convenor count`, which is independent of polls."""
+    election = BallotSet(OPTIONS, {Ranked(tiers_of(choice)): n for choice, n in ranking_counts}, rules.places)
     return tuple(f"#{winner + 1}" for winner in count(election, str(rules.counting), sources).winners)
 
 
-@given(ranked(), st.randoms(use_true_random=False), st.tuples(st.integers(0, 10**6), st.integers(0, 10**6)))
-def test_a_drawn_election_is_complete_and_anybody_gets_the_same(
-    held: tuple[PollRules, tuple[RollSize, ...], list[BallotCount]], shuffle: Random, numbers: tuple[int, int]
+@given(
+    ranked_poll_strategy(),
+    st.randoms(use_true_random=False),
+    st.tuples(st.integers(0, 10**6), st.integers(0, 10**6)),
+)
+def test_draw_fills_all_seats_and_matches_independent_recount(
+    case: tuple[PollRules, tuple[RollSize, ...], list[BallotCount]],
+    shuffle: Random,
+    numbers: tuple[int, int],
 ) -> None:
-    rules, sizes, rows = held
+    rules, sizes, rows = case
     result = tally(rules, OPTIONS, sizes, rows)
-    drawn = to_draw(rules, OPTIONS, result)
-    assert bool(drawn) == (not result.passed)
-    if not drawn:
+    pool = to_draw(rules, OPTIONS, result)
+    assert bool(pool) == (not result.passed)
+    if not pool:
         return
-    kept = rankings(rules, rows)
+    ranking_counts = rankings(rules, rows)
     shuffle.shuffle(rows)
-    assert rankings(rules, rows) == kept  # The order of ballots makes no difference.
-    values = tuple(map(str, numbers))
-    taken = tuple(drawn[number - 1] for number in draw_order(values, len(drawn)))
-    done = after_draw(rules, OPTIONS, result, kept, taken)
-    assert done.passed
-    assert len(done.winners) == rules.places
-    tied = {pick for pick, _ in result.verdict.answers}
-    assert {*result.winners} <= {*done.winners} <= {*result.winners, *tied}
-    assert done.winners == outside(rules, kept, values)
-    assert (done.overall, done.lines) == (result.overall, result.lines)
+    assert rankings(rules, rows) == ranking_counts  # The order of the ballots is irrelevant.
+    sources = tuple(map(str, numbers))
+    order = tuple(pool[number - 1] for number in draw_order(sources, len(pool)))
+    resolved = after_draw(rules, OPTIONS, result, ranking_counts, order)
+    assert resolved.passed
+    assert len(resolved.winners) == rules.places
+    tied = {option_key for option_key, _ in result.verdict.answers}
+    assert {*result.winners} <= {*resolved.winners} <= {*result.winners, *tied}
+    assert resolved.winners == recount_winners(rules, ranking_counts, sources)
+    assert (resolved.overall, resolved.lines) == (result.overall, result.lines)
 
 
 @given(st.permutations(("#1", "#2", "#3")), st.integers(1, 4))
-def test_a_draw_never_elects_what_did_not_tie(taken: list[str], votes: int) -> None:
+def test_draw_elects_only_a_tied_option(order: list[str], votes: int) -> None:
     rules = PollRules(VotingMethod.CHOICE, quorum=Fraction(1, 2))
-    result = ruled(rules, government={"#1": votes, "#3": votes, "#2": votes - 1})
-    done = after_draw(rules, OPTIONS, result, (), taken)
-    assert done.winners == (min(("#1", "#3"), key=taken.index),)
+    result = count_by_rules(rules, government={"#1": votes, "#3": votes, "#2": votes - 1})
+    resolved = after_draw(rules, OPTIONS, result, (), order)
+    assert resolved.winners == (min(("#1", "#3"), key=order.index),)

@@ -1,4 +1,4 @@
-"""What people write in an e-mail is a vote only if it is certain."""
+"""Parsing of votes in email replies, which must be unambiguous."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from commands.polls.rules.poll_rules import PollRules
 from commands.polls.views import labels
 from tests.support.table_cases import each_row
 
-SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Internet Governance, Oslo\n+47 22 33 44"
+SIGNATURE = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Internet Governance, Oslo\n+47 22 33 44"
 
 
 @pytest.mark.parametrize(
@@ -22,13 +22,13 @@ SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Int
         ("Yes.", YES, ""),
         ("+1", YES, ""),
         ("*No*", NO, ""),
-        (f"yes\n\n{SIGNED}", YES, ""),
+        (f"yes\n\n{SIGNATURE}", YES, ""),
         ("Yes\nSent from my phone", YES, ""),
         ("yes\n王芳", YES, ""),
         ("Oui, car c’est prêt", YES, "car c’est prêt"),
         ("I agree", YES, ""),
         ("Dear all, yes. Kind regards", YES, ""),
-        (f"Dear Ana,\nI agree.\n{SIGNED}", YES, ""),
+        (f"Dear Ana,\nI agree.\n{SIGNATURE}", YES, ""),
         ("Hi all! Yes, I agree. Thanks, Kaja Petersen", YES, ""),
         ("No, thanks.", NO, ""),
         ("I disagree", NO, ""),
@@ -37,7 +37,7 @@ SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Int
         ("no because it is not ready", NO, "because it is not ready"),
     ],
 )
-def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
+def test_unambiguous_reply_is_a_vote(text: str, choice: str, reason: str) -> None:
     with reading_in(*known()):
         assert read_written(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
 
@@ -72,11 +72,11 @@ def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
         "Dear all, yes?",
     ],
 )
-def test_what_is_not_certain_is_none(text: str) -> None:
+def test_ambiguous_reply_is_not_a_vote(text: str) -> None:
     assert read_written(PollRules(VotingMethod.VOTE), (), text) is None
 
 
-def test_other_methods() -> None:
+def test_replies_follow_the_voting_method() -> None:
     consent, choice, cities = (
         PollRules(VotingMethod.CONSENT),
         PollRules(VotingMethod.CHOICE),
@@ -92,7 +92,7 @@ def test_other_methods() -> None:
 
 @pytest.mark.parametrize("language", ["en", "fr"])
 @pytest.mark.parametrize("method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CALL])
-def test_the_words_that_an_email_names_are_understood(method: VotingMethod, language: str) -> None:
+def test_choices_offered_in_email_are_accepted(method: VotingMethod, language: str) -> None:
     for choice in written_choices(PollRules(method)):
         shown = format_text(labels.format_choice((), choice), UserLocale(language), PlainMarkup())
         assert read_written(PollRules(method), (), shown) == (choice, "")

@@ -1,4 +1,4 @@
-"""How many votes decide: half of the group at once, or few after three working days."""
+"""The decision quorum, its waiting period, and closing early once the result is certain."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import counts, roll
 from tests.support.table_cases import each_row
 
-OURS = read_turnout("1/2, or the usual number after 3 days")
+DEFAULT_RULE = read_turnout("1/2, or the usual number after 3 days")
 THREE_DAYS = timedelta(days=3)
 
 
 @pytest.mark.parametrize(
-    ("people", "at_once", "later"),
+    ("voters", "initial", "reduced"),
     [
         (1, 1, 1),
         (2, 1, 1),
@@ -45,18 +45,26 @@ THREE_DAYS = timedelta(days=3)
         (5_000, 2_500, 106),
     ],
 )
-def test_how_many_must_vote(people: int, at_once: int, later: int) -> None:
-    found = needed(OURS, people, VotingMethod.VOTE)
-    assert (found.at_once, found.later) == (at_once, later)
+def test_default_quorum_depends_on_group_size(voters: int, initial: int, reduced: int) -> None:
+    actual = needed(DEFAULT_RULE, voters, VotingMethod.VOTE)
+    assert (actual.at_once, actual.later) == (initial, reduced)
 
 
-def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
-    assert needed(OURS, 12, VotingMethod.CALL).later == needed(OURS, 12, VotingMethod.CONSENT).later == 1
-    assert needed(OURS, 55, VotingMethod.CALL).later == needed(OURS, 55, VotingMethod.CONSENT).later == 11
+def test_reduced_consent_quorum_is_one_in_small_group() -> None:
+    assert (
+        needed(DEFAULT_RULE, 12, VotingMethod.CALL).later
+        == needed(DEFAULT_RULE, 12, VotingMethod.CONSENT).later
+        == 1
+    )
+    assert (
+        needed(DEFAULT_RULE, 55, VotingMethod.CALL).later
+        == needed(DEFAULT_RULE, 55, VotingMethod.CONSENT).later
+        == 11
+    )
 
 
 @pytest.mark.parametrize(
-    ("written", "people", "at_once", "later"),
+    ("text", "voters", "initial", "reduced"),
     [
         ("1/2", 55, 28, 28),
         ("1/2, or 3 after 3 days", 5_000, 2_500, 3),
@@ -64,48 +72,48 @@ def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
         ("1/2, or 40 after 3 days", 10, 10, 10),
     ],
 )
-def test_a_number_that_the_group_chose_holds(written: str, people: int, at_once: int, later: int) -> None:
-    assert str(read_turnout(written)) == written
+def test_custom_quorum_overrides_default(text: str, voters: int, initial: int, reduced: int) -> None:
+    assert str(read_turnout(text)) == text
     for method in (VotingMethod.VOTE, VotingMethod.CONSENT):
-        found = needed(read_turnout(written), people, method)
-        assert (found.at_once, found.later) == (at_once, later)
+        actual = needed(read_turnout(text), voters, method)
+        assert (actual.at_once, actual.later) == (initial, reduced)
 
 
 @pytest.mark.parametrize(
-    ("turnout", "seats", "apart", "decide"),
+    ("quorum", "seats", "exclusions", "expected"),
     [
-        (0, 12, Apart(asker=True), 0),  # Nothing is asked.
+        (0, 12, Apart(asker=True), 0),  # There is no decision quorum.
         (3, 12, Apart(asker=True), 3),
         (1, 12, Apart(), 1),
-        (1, 12, Apart(asker=True), 2),  # Nobody decides alone...
-        (1, 1, Apart(asker=True), 1),  # ...unless there is nobody else.
-        (6, 13, Apart(others=1), 7),  # A new member does not help to reach the number.
-        (1, 2, Apart(others=1, asker=True), 2),  # If everybody votes, that is always enough.
+        (1, 12, Apart(asker=True), 2),  # The proposer cannot decide alone...
+        (1, 1, Apart(asker=True), 1),  # ...unless they are the only voter.
+        (6, 13, Apart(others=1), 7),  # A new member cannot make up the quorum.
+        (1, 2, Apart(others=1, asker=True), 2),  # The whole roll always suffices.
     ],
 )
-def test_some_votes_do_not_help_to_reach_the_number(
-    turnout: int, seats: int, apart: Apart, decide: int
+def test_excluded_votes_raise_effective_quorum(
+    quorum: int, seats: int, exclusions: Apart, expected: int
 ) -> None:
-    assert votes_that_decide(turnout, seats, apart) == decide
+    assert votes_that_decide(quorum, seats, exclusions) == expected
 
 
 @pytest.mark.parametrize(
-    ("start", "zone", "end"),
+    ("start", "timezone", "end"),
     [
         ("2026-12-04 17:00", "Africa/Nairobi", "2026-12-09 17:00"),  # From Friday to Wednesday.
         ("2026-12-07 09:00", "Africa/Nairobi", "2026-12-10 09:00"),
-        ("2026-12-05 12:00", "Africa/Nairobi", "2026-12-10 00:00"),  # Saturday and Sunday are left out.
+        ("2026-12-05 12:00", "Africa/Nairobi", "2026-12-10 00:00"),  # The weekend is skipped.
         ("2026-12-07 09:00", "+05:30", "2026-12-10 09:00"),
     ],
 )
-def test_three_days_are_counted_without_the_weekend(start: str, zone: str, end: str) -> None:
-    offset = {"Africa/Nairobi": 3, "+05:30": 5.5}[zone]
-    begins, ends = (datetime.fromisoformat(each).replace(tzinfo=UTC) for each in (start, end))
+def test_waiting_period_skips_weekend(start: str, timezone: str, end: str) -> None:
+    offset = {"Africa/Nairobi": 3, "+05:30": 5.5}[timezone]
+    begins, ends = (datetime.fromisoformat(value).replace(tzinfo=UTC) for value in (start, end))
     shift = timedelta(hours=offset)
-    assert after_workdays(begins - shift, THREE_DAYS, zone) == ends - shift
+    assert after_workdays(begins - shift, THREE_DAYS, timezone) == ends - shift
 
 
-def test_the_weekend_is_that_of_the_country() -> None:
+def test_weekend_days_depend_on_country() -> None:
     thursday = datetime(2026, 12, 3, 9, tzinfo=UTC)
     assert after_workdays(thursday, THREE_DAYS, "Africa/Cairo") == thursday + timedelta(days=5)
     assert after_workdays(thursday, THREE_DAYS, "Africa/Nairobi") == thursday + timedelta(days=5)
@@ -114,23 +122,23 @@ def test_the_weekend_is_that_of_the_country() -> None:
 
 
 @given(st.integers(0, 365 * 24 * 60), st.integers(1, 10))
-def test_so_much_time_is_never_less_and_ends_on_a_working_day(minutes: int, days: int) -> None:
+def test_waiting_period_is_never_shortened_and_ends_on_working_day(minutes: int, days: int) -> None:
     start = datetime(2026, 1, 1, tzinfo=UTC) + timedelta(minutes=minutes)
     end = after_workdays(start, timedelta(days=days), "America/New_York")
-    assert end - start >= timedelta(days=days, hours=-1)  # Clocks change.
+    assert end - start >= timedelta(days=days, hours=-1)  # Daylight saving time.
     assert (end - timedelta(seconds=1)).astimezone(ZoneInfo("America/New_York")).weekday() < 5
 
 
-def test_few_votes_are_advice() -> None:
-    everybody, rules = roll(all=12), PollRules(VotingMethod.VOTE, turnout=3)
-    two = tally(rules, (), everybody, counts(all={"yes": 2}))
+def test_result_below_decision_quorum_is_non_binding() -> None:
+    voter_roll, rules = roll(all=12), PollRules(VotingMethod.VOTE, turnout=3)
+    two = tally(rules, (), voter_roll, counts(all={"yes": 2}))
     assert (two.passed, two.too_few_decide, two.verdict.case) == (False, True, ResultReason.PASSED)
-    three = tally(rules, (), everybody, counts(all={"yes": 2, "no": 1}))
+    three = tally(rules, (), voter_roll, counts(all={"yes": 2, "no": 1}))
     assert (three.passed, three.too_few_decide) == (True, False)
 
 
-def test_few_secret_votes_are_not_even_advice() -> None:
-    """They would tell who voted what."""
+def test_secret_result_below_decision_quorum_is_withheld() -> None:
+    """Even a non-binding result would reveal how individuals voted."""
     result = tally(
         PollRules(VotingMethod.VOTE, turnout=6, secret=True), (), roll(a=8, b=4), counts(a={"yes": 4})
     )
@@ -139,7 +147,7 @@ def test_few_secret_votes_are_not_even_advice() -> None:
     assert result.merged is None
 
 
-def test_silence_decides_nothing_where_votes_are_needed() -> None:
+def test_silence_does_not_meet_decision_quorum() -> None:
     assert (
         tally(PollRules(VotingMethod.CALL, turnout=1), (), roll(all=5), []).verdict.case
         is ResultReason.NOBODY_VOTED
@@ -147,15 +155,15 @@ def test_silence_decides_nothing_where_votes_are_needed() -> None:
 
 
 @each_row("preset", presets())
-def test_no_rules_let_one_person_decide_at_once(preset: str) -> None:
-    """Each set that binds asks for votes or for time, or leaves the outcome to a person."""
+def test_no_preset_lets_one_voter_decide_immediately(preset: str) -> None:
+    """Every binding preset requires a number of votes or a minimum voting period."""
     terms = presets()[preset].terms
-    of_all = terms.threshold.endswith("of roll") or terms.roll_quorum
+    is_of_roll = terms.threshold.endswith("of roll") or terms.roll_quorum
     if terms.binding is not False:
-        assert terms.turnout or terms.minimum or (terms.least or 0) >= 3 or of_all, preset
+        assert terms.turnout or terms.minimum or (terms.least or 0) >= 3 or is_of_roll, preset
 
 
-# When the missing votes change nothing
+# Closing early
 
 
 @pytest.mark.parametrize(
@@ -169,19 +177,21 @@ def test_no_rules_let_one_person_decide_at_once(preset: str) -> None:
             PollRules(VotingMethod.VOTE, quorum=Fraction(2, 3)),
             {"yes": 7},
             False,
-        ),  # So far there is no result.
+        ),  # The poll is not yet quorate.
         (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 7}, True),
         (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 5, "#2": 3}, False),
-        (PollRules(VotingMethod.CALL, turnout=1), {"agree": 11}, False),  # An objection can always come.
+        (PollRules(VotingMethod.CALL, turnout=1), {"agree": 11}, False),  # Anyone can still object.
         (PollRules(VotingMethod.VOTE, secret=True), {"yes": 7}, False),
     ],
 )
-def test_when_the_result_is_certain(rules: PollRules, ballots: dict[str, int], certain: bool) -> None:
-    found = is_certain(rules, ("Geneva", "Nairobi"), roll(all=12), counts(all=ballots), NONE_APART)
-    assert found is certain
+def test_result_is_certain_if_remaining_votes_cannot_change_it(
+    rules: PollRules, ballots: dict[str, int], certain: bool
+) -> None:
+    actual = is_certain(rules, ("Geneva", "Nairobi"), roll(all=12), counts(all=ballots), NONE_APART)
+    assert actual is certain
 
 
-def test_a_silent_stakeholder_group_can_still_stop_it() -> None:
+def test_result_is_uncertain_while_a_stakeholder_group_can_block() -> None:
     balanced, groups = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY), roll(a=8, b=2)
     assert not is_certain(balanced, (), groups, counts(a={"yes": 8}), NONE_APART)
     assert is_certain(balanced, (), groups, counts(a={"yes": 8}, b={"yes": 2}), NONE_APART)

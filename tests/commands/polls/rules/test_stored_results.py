@@ -1,4 +1,4 @@
-"""A result that is kept reads back exactly, and its facts are fit for the record."""
+"""Serialisation of poll results for storage and for the audit log."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from tests.support.poll_cases import OPTIONS, ballots_on, rolls, rows, rules_of
 
 
 @given(st.data(), rules_of(), rolls())
-def test_what_is_written_is_read_back(
-    data: st.DataObject, rules: PollRules, on: tuple[RollSize, ...]
+def test_result_round_trips_through_json(
+    data: st.DataObject, rules: PollRules, voter_roll: tuple[RollSize, ...]
 ) -> None:
     options = OPTIONS if rules.method.has_options else ()
     rules = replace(rules, secret=data.draw(st.booleans()))
-    result = tally(rules, options, on, rows(data.draw(ballots_on(rules.method, on))))
+    result = tally(rules, options, voter_roll, rows(data.draw(ballots_on(rules.method, voter_roll))))
     assert result_json.load_result(result_json.dump_result(result)) == result
     assert canonical(result_json.to_audit_facts(result))

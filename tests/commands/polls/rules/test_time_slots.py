@@ -1,4 +1,4 @@
-"""Finding a time to meet: whose night it would be, and which moment shares the burden."""
+"""Selection of a meeting time that shares night-time hours fairly between regions."""
 
 from __future__ import annotations
 
@@ -19,64 +19,67 @@ from tests.support.poll_cases import roll
 SLOTS = ("2027-03-03T06:00Z", "2027-03-03T14:00Z", "2027-03-03T22:00Z")
 
 
-def clock(at: datetime, zone: str) -> datetime:
-    return at.astimezone(ZoneInfo(zone))
+def to_local_time(instant: datetime, timezone: str) -> datetime:
+    return instant.astimezone(ZoneInfo(timezone))
 
 
-def suggested(answers: list[Answer]) -> PollResult:
-    rows = [BallotCount("all", answer.choice, 1) for answer in answers]
+def count_responses(responses: list[Answer]) -> PollResult:
+    rows = [BallotCount("all", response.choice, 1) for response in responses]
     result = tally(PollRules(VotingMethod.AVAILABILITY), SLOTS, roll(all=20), rows)
-    return suggest(result, SLOTS, answers, clock)
+    return suggest(result, SLOTS, responses, to_local_time)
 
 
-def option(found: PollResult) -> str:
-    """The moment that is suggested; empty where none is."""
-    return found.verdict.answers[0][0] if found.verdict.answers else ""
+def get_suggested_slot(outcome: PollResult) -> str:
+    """Return the key of the suggested slot, or "" if there is none."""
+    return outcome.verdict.answers[0][0] if outcome.verdict.answers else ""
 
 
 @pytest.mark.parametrize(
-    ("hour", "minute", "unsocial"),
+    ("hour", "minute", "is_night"),
     [(21, 59, False), (22, 0, True), (0, 0, True), (6, 59, True), (7, 0, False), (12, 0, False)],
 )
-def test_the_night_is_from_22_to_7(hour: int, minute: int, unsocial: bool) -> None:
-    assert is_unsocial(datetime(2027, 3, 3, hour, minute, tzinfo=UTC)) is unsocial
+def test_night_is_from_22_to_7(hour: int, minute: int, is_night: bool) -> None:
+    assert is_unsocial(datetime(2027, 3, 3, hour, minute, tzinfo=UTC)) is is_night
 
 
-def test_the_burden_is_told_by_region_and_shared() -> None:
-    """06:00 UTC is night for half of one region, 14:00 for a third of another, 22:00 for nearly all."""
-    can = "#1=yes|#2=yes|#3=yes"
-    answers = [
-        Answer("GRULAC", "America/Sao_Paulo", can),
-        Answer("GRULAC", "America/Montevideo", can),
-        Answer("Africa", "Africa/Nairobi", can),
-        Answer("Asia-Pacific", "Asia/Tokyo", can),
-        Answer("Asia-Pacific", "Asia/Kolkata", can),
-        Answer("Asia-Pacific", "Asia/Kolkata", can),
+def test_suggestion_minimizes_burden_on_worst_affected_region() -> None:
+    """06:00 UTC is at night for all of one region, 14:00 for a third of another, and 22:00 for half of all voters."""
+    all_slots = "#1=yes|#2=yes|#3=yes"
+    responses = [
+        Answer("GRULAC", "America/Sao_Paulo", all_slots),
+        Answer("GRULAC", "America/Montevideo", all_slots),
+        Answer("Africa", "Africa/Nairobi", all_slots),
+        Answer("Asia-Pacific", "Asia/Tokyo", all_slots),
+        Answer("Asia-Pacific", "Asia/Kolkata", all_slots),
+        Answer("Asia-Pacific", "Asia/Kolkata", all_slots),
     ]
-    found = suggested(answers)
-    assert option(found) == "#2"
-    assert [slot.unsocial for slot in found.slots] == [2, 1, 3]
+    outcome = count_responses(responses)
+    assert get_suggested_slot(outcome) == "#2"
+    assert [slot.unsocial for slot in outcome.slots] == [2, 1, 3]
 
 
-def test_a_moment_that_most_cannot_make_is_not_suggested() -> None:
-    answers = [Answer("Africa", "Africa/Nairobi", "#3=yes") for _ in range(3)]
-    found = suggested([*answers, Answer("WEOG", "Europe/Paris", "#2=yes")])
-    assert option(found) == "#3"  # 01:00 in Nairobi; they said that they can
+def test_slot_that_most_cannot_attend_is_not_suggested() -> None:
+    responses = [Answer("Africa", "Africa/Nairobi", "#3=yes") for _ in range(3)]
+    outcome = count_responses([*responses, Answer("WEOG", "Europe/Paris", "#2=yes")])
+    assert get_suggested_slot(outcome) == "#3"  # 01:00 in Nairobi, but they can attend.
 
 
-def test_maybe_counts_after_yes() -> None:
-    answers = [Answer("WEOG", "Africa/Accra", "#1=maybe|#2=yes"), Answer("WEOG", "Africa/Accra", "#2=maybe")]
-    found = suggested(answers)
-    assert [(slot.yes, slot.maybe) for slot in found.slots] == [(0, 1), (1, 1), (0, 0)]
-    assert option(found) == "#2"
+def test_slot_with_more_attendees_is_preferred() -> None:
+    responses = [
+        Answer("WEOG", "Africa/Accra", "#1=maybe|#2=yes"),
+        Answer("WEOG", "Africa/Accra", "#2=maybe"),
+    ]
+    outcome = count_responses(responses)
+    assert [(slot.yes, slot.maybe) for slot in outcome.slots] == [(0, 1), (1, 1), (0, 0)]
+    assert get_suggested_slot(outcome) == "#2"
 
 
-def test_without_answers_nothing_is_suggested() -> None:
+def test_no_suggestion_without_responses() -> None:
     result = tally(PollRules(VotingMethod.AVAILABILITY), SLOTS, roll(all=3), [])
-    assert suggest(result, SLOTS, [], clock) == result
+    assert suggest(result, SLOTS, [], to_local_time) == result
 
 
-people = st.builds(
+response_strategy = st.builds(
     Answer,
     st.sampled_from(["Africa", "WEOG", ""]),
     st.sampled_from(["Africa/Nairobi", "Europe/Paris", "Asia/Tokyo", "America/Lima"]),
@@ -84,12 +87,14 @@ people = st.builds(
 )
 
 
-@given(st.lists(people, min_size=1, max_size=12), st.data())
-def test_the_order_of_answers_makes_no_difference(answers: list[Answer], data: st.DataObject) -> None:
-    assert suggested(data.draw(st.permutations(answers))) == suggested(answers)
+@given(st.lists(response_strategy, min_size=1, max_size=12), st.data())
+def test_suggestion_is_independent_of_response_order(responses: list[Answer], data: st.DataObject) -> None:
+    assert count_responses(data.draw(st.permutations(responses))) == count_responses(responses)
 
 
-def test_a_moment_that_nobody_can_make_is_not_suggested() -> None:
-    answers = [Answer("WEOG", "Europe/Paris", "none"), Answer("African", "Africa/Nairobi", "none")]
-    assert option(suggested(answers)) == ""
-    assert option(suggested([*answers, Answer("WEOG", "Europe/Paris", "#2=maybe")])) == "#2"
+def test_slot_that_nobody_can_attend_is_not_suggested() -> None:
+    responses = [Answer("WEOG", "Europe/Paris", "none"), Answer("African", "Africa/Nairobi", "none")]
+    assert get_suggested_slot(count_responses(responses)) == ""
+    assert (
+        get_suggested_slot(count_responses([*responses, Answer("WEOG", "Europe/Paris", "#2=maybe")])) == "#2"
+    )

@@ -1,4 +1,4 @@
-"""People who sit for no stakeholder group: they count in the whole, and are not a group themselves."""
+"""Voters without a stakeholder group, who count in the total but do not form a group."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ GROUPED = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY, group_quorum=Fr
 ROLL = (RollSize("government", 3, 3), RollSize("", 1, 1))
 
 
-def test_one_person_without_a_group_is_no_veto() -> None:
+def test_unaffiliated_voter_cannot_veto() -> None:
     cast = [BallotCount("government", YES, 3), BallotCount("", NO, 1)]
     result = tally(GROUPED, (), ROLL, cast)
     assert result.passed
@@ -26,7 +26,7 @@ def test_one_person_without_a_group_is_no_veto() -> None:
     assert result.overall.count(NO) == 1
 
 
-def test_their_ballots_count_in_the_whole() -> None:
+def test_unaffiliated_ballots_count_in_total() -> None:
     result = tally(
         PollRules(VotingMethod.VOTE), (), ROLL, [BallotCount("government", YES, 1), BallotCount("", NO, 1)]
     )
@@ -34,15 +34,14 @@ def test_their_ballots_count_in_the_whole() -> None:
 
 
 @given(st.data(), rules_of(VotingMethod.VOTE), rolls())
-def test_without_a_group_nothing_is_asked_of_them(
-    data: st.DataObject, rules: PollRules, on: tuple[RollSize, ...]
+def test_unaffiliated_voters_do_not_affect_group_rows(
+    data: st.DataObject, rules: PollRules, voter_roll: tuple[RollSize, ...]
 ) -> None:
-    """Whatever they vote, the groups stand as they would without them."""
-    with_them = (*on, RollSize("", 2, 2))
-    held = data.draw(ballots_on(VotingMethod.VOTE, on))
+    extended_roll = (*voter_roll, RollSize("", 2, 2))
+    ballots = data.draw(ballots_on(VotingMethod.VOTE, voter_roll))
     extra = {("", seat): data.draw(st.sampled_from([YES, NO, ABSTAIN])) for seat in range(2)}
-    alone = tally(rules, (), on, rows(held))
-    together = tally(rules, (), with_them, rows({**held, **extra}))
+    alone = tally(rules, (), voter_roll, rows(ballots))
+    together = tally(rules, (), extended_roll, rows({**ballots, **extra}))
     assert together.lines[:-1] == alone.lines
     assert together.lines[-1].enough is None
     assert together.overall.voted == alone.overall.voted + 2

@@ -1,4 +1,4 @@
-"""Ballot files: what each kind says, and what is refused, in which line."""
+"""Parsing, validation and export of ballot files."""
 
 from __future__ import annotations
 
@@ -59,41 +59,47 @@ V: ---
 """
 
 
-def refused(text: str) -> str:
-    with pytest.raises(CommandError) as refusal:
+def get_parse_error(text: str) -> str:
+    with pytest.raises(CommandError) as error:
         read(text)
-    return said(refusal.value)
+    return said(error.value)
 
 
-# ---------------------------------------------------------------- BLT
+# BLT
 
 
-def test_a_blt_file() -> None:
-    whole = read(GARDEN)
-    assert whole.options == ("Adam", "Basil # the first", 'Charlotte "Lotte" Brown', "Donald")
-    assert (whole.seats, whole.title, whole.withdrawn) == (2, "Gardening Club", frozenset((1, 2)))
-    assert whole.ballots == {
+def test_blt_file_is_parsed() -> None:
+    ballot_set = read(GARDEN)
+    assert ballot_set.options == ("Adam", "Basil # the first", 'Charlotte "Lotte" Brown', "Donald")
+    assert (ballot_set.seats, ballot_set.title, ballot_set.withdrawn) == (
+        2,
+        "Gardening Club",
+        frozenset((1, 2)),
+    )
+    assert ballot_set.ballots == {
         Ranked(((0,), (3,))): 3,
         Ranked(((0, 2), (1,))): 4,
         Ranked(()): 1,
     }
 
 
-def test_a_blt_file_without_names() -> None:
-    whole = read("3 1\r\n2 3 1 0\n1 2 0\n0\n")
-    assert whole.options == (1, 2, 3)
-    assert as_data(whole, "irv", count(whole, "irv"))["winners"] == [3]
-    assert list(as_data(whole, "irv", count(whole, "irv"))["rounds"][0]["votes"]) == ["1", "2", "3"]
+def test_blt_options_without_names_are_numbered() -> None:
+    ballot_set = read("3 1\r\n2 3 1 0\n1 2 0\n0\n")
+    assert ballot_set.options == (1, 2, 3)
+    assert as_data(ballot_set, "irv", count(ballot_set, "irv"))["winners"] == [3]
+    assert list(as_data(ballot_set, "irv", count(ballot_set, "irv"))["rounds"][0]["votes"]) == ["1", "2", "3"]
 
 
 @given(elections(seats=2))
-def test_a_blt_file_reads_as_it_was_written(whole: BallotSet) -> None:
-    again = read(blt(whole, [(weight, ballot.tiers) for ballot, weight in rankings(whole).items()]))
-    assert (again.options, again.ballots, again.seats) == (whole.options, whole.ballots, 2)
+def test_blt_file_round_trips(ballot_set: BallotSet) -> None:
+    parsed = read(
+        blt(ballot_set, [(weight, ballot.tiers) for ballot, weight in rankings(ballot_set).items()])
+    )
+    assert (parsed.options, parsed.ballots, parsed.seats) == (ballot_set.options, ballot_set.ballots, 2)
 
 
 @each_row(
-    ("line", "broken", "why"),
+    ("line", "malformed", "expected"),
     [
         (1, "3\n0\n", "begins with the number of options"),
         (1, "3 1 1\n0\n", "begins with the number of options"),
@@ -127,20 +133,20 @@ def test_a_blt_file_reads_as_it_was_written(whole: BallotSet) -> None:
         (4, "2 1\n1 1 0\n0\n1 2 0\n", "names in quotation marks"),
     ],
 )
-def test_a_broken_blt_file(line: int, broken: str, why: str) -> None:
-    message = refused(broken)
+def test_malformed_blt_error_gives_line(line: int, malformed: str, expected: str) -> None:
+    message = get_parse_error(malformed)
     assert message.startswith(f"In line {line}: ")
-    assert why in message
+    assert expected in message
 
 
-# ---------------------------------------------------------------- tally sheets
+# Debian tally sheets
 
 
-def test_a_tally_sheet() -> None:
-    whole = read(SHEET)
-    assert whole.options == ("Geneva", "Nairobi", "None of these")
-    assert whole.terms.default == 2
-    assert whole.ballots == {
+def test_tally_sheet_is_parsed() -> None:
+    ballot_set = read(SHEET)
+    assert ballot_set.options == ("Geneva", "Nairobi", "None of these")
+    assert ballot_set.terms.default == 2
+    assert ballot_set.ballots == {
         Ranked(((0,), (1,))): 1,
         Ranked(((1, 2),)): 1,
         Ranked(((1,), (0, 2))): 1,
@@ -148,13 +154,13 @@ def test_a_tally_sheet() -> None:
     }
 
 
-def test_a_tally_sheet_without_names() -> None:
-    whole = read("V: 12\nV: 1-\nV: 21\n")
-    assert as_data(whole, "debian", count(whole, "debian"))["winners"] == [1]
+def test_tally_sheet_options_without_names_are_numbered() -> None:
+    ballot_set = read("V: 12\nV: 1-\nV: 21\n")
+    assert as_data(ballot_set, "debian", count(ballot_set, "debian"))["winners"] == [1]
 
 
 @pytest.mark.parametrize(
-    ("line", "broken", "why"),
+    ("line", "malformed", "expected"),
     [
         (2, "V: 12\nV: 123\n", "this row ranks 3 options, and the first one 2"),
         (2, "V: 12\nV: 1x\n", "x is no rank in 1x"),
@@ -166,17 +172,17 @@ def test_a_tally_sheet_without_names() -> None:
         (1, f"V: {'1' * 101}\n", "more than 100 options"),
     ],
 )
-def test_a_broken_tally_sheet(line: int, broken: str, why: str) -> None:
-    message = refused(broken)
+def test_malformed_tally_sheet_error_gives_line(line: int, malformed: str, expected: str) -> None:
+    message = get_parse_error(malformed)
     assert message.startswith(f"In line {line}: ")
-    assert why in message
+    assert expected in message
 
 
-# ---------------------------------------------------------------- our JSON
+# JSON
 
 
-def test_our_json() -> None:
-    whole = read(
+def test_json_file_is_parsed() -> None:
+    ballot_set = read(
         json.dumps(
             {
                 "title": "Chair",
@@ -199,30 +205,35 @@ def test_our_json() -> None:
             }
         )
     )
-    assert whole.ballots == {
+    assert ballot_set.ballots == {
         Ranked(((0,), (1, 2))): 4,
         Approved((1,)): 1,
         Scored(((0, -2), (1, 2))): 1,
         Position(Side.NO, "", participant=False, reasoned=False): 1,
         Position(Side.YES, "CPH"): 1,
     }
-    assert (whole.seats, whole.title, whole.withdrawn) == (2, "Chair", frozenset((1,)))
-    terms = whole.terms
-    assert (terms.default, terms.voters, terms.quorum, terms.scale) == (2, 972, 47, (-2, 2))
-    assert terms.majorities == ((0, Fraction(3)),)
+    assert (ballot_set.seats, ballot_set.title, ballot_set.withdrawn) == (2, "Chair", frozenset((1,)))
+    count_options = ballot_set.terms
+    assert (count_options.default, count_options.voters, count_options.quorum, count_options.scale) == (
+        2,
+        972,
+        47,
+        (-2, 2),
+    )
+    assert count_options.majorities == ((0, Fraction(3)),)
 
 
-def test_a_single_text_needs_no_options() -> None:
-    whole = read(
+def test_json_motion_needs_no_options() -> None:
+    ballot_set = read(
         '{"default": null, "motion": "chair", "houses": {"A": 2},'
         ' "ballots": [{"choice": "yes", "house": "A"}]}'
     )
-    assert as_data(whole, "gnso-council", count(whole, "gnso-council"))["winners"] == []
-    assert whole.terms.houses == {"A": 2}
+    assert as_data(ballot_set, "gnso-council", count(ballot_set, "gnso-council"))["winners"] == []
+    assert ballot_set.terms.houses == {"A": 2}
 
 
 @each_row(
-    ("place", "broken", "why"),
+    ("location", "malformed", "expected"),
     [
         ("line 1", "{", "no valid JSON"),
         ("line 3", '{"options": ["A"],\n "ballots": [\n {"ranking": ["A"],}]}', "no valid JSON"),
@@ -256,14 +267,14 @@ def test_a_single_text_needs_no_options() -> None:
         ("ballots.0", A + "3]}", "valid dictionary"),
     ],
 )
-def test_broken_json(place: str, broken: str, why: str) -> None:
-    message = refused(broken)
-    assert message.startswith(f"In {place}: ")
-    assert why in message
+def test_malformed_json_error_gives_location(location: str, malformed: str, expected: str) -> None:
+    message = get_parse_error(malformed)
+    assert message.startswith(f"In {location}: ")
+    assert expected in message
 
 
 @pytest.mark.parametrize(
-    ("broken", "why"),
+    ("malformed", "expected"),
     [
         (A + '{"scores": {"A": 1, "A": 2}}]}', "stands twice"),
         ('{"ballots": ' + "[" * 100_000, "cannot be read"),
@@ -271,39 +282,39 @@ def test_broken_json(place: str, broken: str, why: str) -> None:
     ],
     ids=["twice", "deep", "long"],
 )
-def test_odd_json(broken: str, why: str) -> None:
-    assert why in refused(broken)
+def test_pathological_json_is_rejected(malformed: str, expected: str) -> None:
+    assert expected in get_parse_error(malformed)
 
 
-# ---------------------------------------------------------------- any file
+# All formats
 
 
 @pytest.mark.parametrize(
     "text", ["", "\n\n", "Dear all,\n1 1 0", "# 3 1\n", "[1, 2]", "yes,no\n", "²\n", "<html>"]
 )
-def test_what_is_no_ballot_file(text: str) -> None:
-    assert "no ballot file" in refused(text)
+def test_unrecognized_format_is_rejected(text: str) -> None:
+    assert "no ballot file" in get_parse_error(text)
 
 
 @pytest.mark.parametrize(
     "content", [b"\x7fELF\x02\x01\x00\x00", b"3 1\n\x00", bytes(range(256)), b"\x81\x8d"]
 )
-def test_binary_garbage(content: bytes) -> None:
-    with pytest.raises(CommandError) as refusal:
+def test_binary_file_is_rejected(content: bytes) -> None:
+    with pytest.raises(CommandError) as error:
         decode(content)
-    assert "no text file" in said(refusal.value)
+    assert "no text file" in said(error.value)
 
 
-def test_a_huge_file_is_not_read() -> None:
-    with pytest.raises(CommandError) as refusal:
+def test_oversized_file_is_rejected() -> None:
+    with pytest.raises(CommandError) as error:
         decode(b" " * (LARGEST + 1))
-    assert "more than 8 MB" in said(refusal.value)
+    assert "more than 8 MB" in said(error.value)
 
 
-def test_encodings() -> None:
+def test_supported_encodings_are_decoded() -> None:
     for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
-        whole = read(decode('1 1\n1 1 0\n0\n"Raphaël"\n'.replace("\n", "\r\n").encode(encoding)))
-        assert whole.options == ("Raphaël",)
+        ballot_set = read(decode('1 1\n1 1 0\n0\n"Raphaël"\n'.replace("\n", "\r\n").encode(encoding)))
+        assert ballot_set.options == ("Raphaël",)
 
 
 _PIECES = st.sampled_from(
@@ -323,48 +334,48 @@ _PIECES = st.sampled_from(
 
 
 @given(st.lists(_PIECES, max_size=30).map("".join) | st.text(CHARACTERS, max_size=40))
-def test_anything_is_read_or_refused(text: str) -> None:
+def test_any_text_is_parsed_or_rejected(text: str) -> None:
     try:
-        whole = read(text)
+        ballot_set = read(text)
     except CommandError:
         return
     for rule in RULES:
         try:
-            as_data(whole, rule, count(whole, rule))
+            as_data(ballot_set, rule, count(ballot_set, rule))
         except CommandError:
             continue
 
 
 @given(st.binary(max_size=60))
-def test_any_bytes_are_read_or_refused(content: bytes) -> None:
+def test_any_bytes_are_parsed_or_rejected(content: bytes) -> None:
     try:
         read(decode(content))
     except CommandError:
         return
 
 
-def test_an_unknown_rule_names_the_nearest() -> None:
-    for typed, near in (
+def test_unknown_rule_error_suggests_similar_names() -> None:
+    for rule_name, suggestion in (
         ("shulze", "schulze"),
         ("IRV", "irv"),
         ("meek", "meek-stv"),
         ("scottish", "scottish-stv"),
     ):
-        with pytest.raises(CommandError) as refusal:
-            count(election([(1, "A")]), typed)
-        assert f"There is no rule {typed}. Nearest: " in said(refusal.value)
-        assert near in said(refusal.value)
-    with pytest.raises(CommandError) as refusal:
+        with pytest.raises(CommandError) as error:
+            count(election([(1, "A")]), rule_name)
+        assert f"There is no rule {rule_name}. Nearest: " in said(error.value)
+        assert suggestion in said(error.value)
+    with pytest.raises(CommandError) as error:
         count(election([(1, "A")]), "xyzzy")
-    assert "Rules: irv, schulze, debian" in said(refusal.value)
+    assert "Rules: irv, schulze, debian" in said(error.value)
 
 
-def test_data_are_json() -> None:
-    whole = election([(3, "A > B = C"), (2, "B"), (2, "C > A")], "ABC")
+def test_serialized_tally_is_valid_json() -> None:
+    ballot_set = election([(3, "A > B = C"), (2, "B"), (2, "C > A")], "ABC")
     for rule in RULES:
         if rule in ("score", "gnso-council", "iso-dis"):
             continue
-        data: dict[str, Any] = as_data(whole, rule, count(whole, rule))
+        data: dict[str, Any] = as_data(ballot_set, rule, count(ballot_set, rule))
         assert json.loads(json.dumps(data)) == data
         assert {"rule", "winners", "rounds"} <= data.keys()
         assert "." not in "".join(str(value) for value in data["winners"])
@@ -391,7 +402,7 @@ def test_data_are_json() -> None:
     ids=str,
 )
 @pytest.mark.parametrize("secret", [False, True])
-def test_anybody_gets_the_result_of_a_poll_from_its_file(
+def test_recount_of_exported_ballots_matches_poll_result(
     rules: PollRules,
     votes: dict[str, int],
     secret: bool,
@@ -399,21 +410,21 @@ def test_anybody_gets_the_result_of_a_poll_from_its_file(
     monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    options = ("Nairobi", 'The "old" town', "Lima, north")
-    result = tally(rules, options, roll(all=20), [BallotCount("all", *each) for each in votes.items()])
+    options = ("Nairobi", 'The "old" discord_bot', "Lima, north")
+    result = tally(rules, options, roll(all=20), [BallotCount("all", *item) for item in votes.items()])
     names = [
         ("" if secret else f"=Ana (#{number})", choice, 1)
         for choice, n in votes.items()
         for number in range(n)
     ]
-    made = vote_file("P-3", "Where do we meet?", options, rules, 20, names)
-    assert made is not None
+    export = vote_file("P-3", "Where do we meet?", options, rules, 20, names)
+    assert export is not None
     monkeypatch.chdir(tmp_path)
-    (tmp_path / made.name).write_text(made.text, encoding="utf-8")
+    (tmp_path / export.name).write_text(export.text, encoding="utf-8")
     parser = ArgumentParser()
     parser.set_defaults(command="count")
     add_arguments("count", parser)
-    assert run(parser.parse_args([*shlex.split(made.again)[2:], "--json"])) == 0
+    assert run(parser.parse_args([*shlex.split(export.again)[2:], "--json"])) == 0
     counted = json.loads(capsys.readouterr().out)
-    assert counted["winners"] == [options[int(pick[1:]) - 1] for pick in result.winners]
-    assert ("Ana" in made.text) is not secret
+    assert counted["winners"] == [options[int(option_key[1:]) - 1] for option_key in result.winners]
+    assert ("Ana" in export.text) is not secret

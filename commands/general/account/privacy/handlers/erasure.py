@@ -1,4 +1,4 @@
-"""`/privacy erase`: first the person leaves their groups, then their data is erased. All of it is one transaction."""
+"""Erasing a person: they leave their groups, and their data is erased, in one transaction."""
 
 from __future__ import annotations
 
@@ -29,6 +29,11 @@ ERASED, LEFT, ANONYMIZED = "member.erased", "member.left", "member.anonymized"
 
 
 def erase(ctx: CommandContext[UnitOfWork], command: Erase) -> Reply:
+    """Erase the caller's personal data.
+
+    Raises:
+        CommandError: The caller is the only coordinator of a group.
+    """
     if ctx.person.id is None:
         return views.nothing(erased=was_erased(ctx))
     merging.lock(ctx.tx, ctx.person.id)
@@ -37,93 +42,116 @@ def erase(ctx: CommandContext[UnitOfWork], command: Erase) -> Reply:
 
 
 def anonymize(ctx: CommandContext[UnitOfWork], command: Anonymize) -> Reply:
-    """Erase a member at their request. A current member has the same protection as against removal."""
-    tx, seat = ctx.tx, command.member
-    merging.lock(tx, seat.person_id)
-    if any(part.group_id != seat.group_id for part in personal_data.parts(tx, seat.person_id)):
+    """Erase an offline member at their request. A current member has the same protection as against removal."""
+    tx, member = ctx.tx, command.member
+    merging.lock(tx, member.person_id)
+    if any(
+        participation.group_id != member.group_id
+        for participation in personal_data.parts(tx, member.person_id)
+    ):
         raise permission_denied(
             Text(
                 "{name} is in other groups too. Add their email address, and they can erase their data.",
-                name=seat.name,
+                name=member.name,
             )
         )
-    if seat.until is None:
-        offices.require_can_remove(ctx, seat)
-    facts = {"participant": seat.number}
+    if member.until is None:
+        offices.require_can_remove(ctx, member)
+    facts = {"participant": member.number}
     audit.append_entry(
         tx,
-        seat.group_id,
+        member.group_id,
         ANONYMIZED,
         ctx.now,
         by=ctx.membership.number,
-        subject=f"#{seat.number}",
+        subject=f"#{member.number}",
         facts=facts,
     )
-    delegations.revoke(tx, seat.person_id, ctx.now)
-    erase_person(ctx, seat.person_id, is_asked=False)
-    return Reply.of(Text("The data of participant {number} is erased.", number=seat.number))
+    delegations.revoke(tx, member.person_id, ctx.now)
+    erase_person(ctx, member.person_id, is_asked=False)
+    return Reply.of(Text("The data of participant {number} is erased.", number=member.number))
 
 
 def erase_person(ctx: CommandContext[UnitOfWork], person_id: int, *, is_asked: bool) -> list[str]:
-    """Returns the names of the groups that they leave by it. `is_asked`: by themselves. Else time does it, and lists
-    can add them again."""
+    """End a person's memberships, replace their name by pseudonyms, and return the names of the groups they left.
+
+    If `is_self_requested` is false, a coordinator or the retention period caused the erasure, and member
+    lists can add the person again.
+    """
     tx = ctx.tx
-    parts = personal_data.parts(tx, person_id)
-    latest = _latest_seats(ctx, person_id, parts)
-    current = {group_id: seat for group_id, seat in latest.items() if seat.until is None}
-    removed = {group_id for group_id, seat in latest.items() if seat.removed}
-    names = [part.group for part in parts if _is_of(part, current)]
+    participations = personal_data.parts(tx, person_id)
+    latest = _latest_seats(ctx, person_id, participations)
+    current = {group_id: member for group_id, member in latest.items() if member.until is None}
+    removed_from = {group_id for group_id, member in latest.items() if member.removed}
+    left_group_names = [
+        participation.group for participation in participations if _is_of(participation, current)
+    ]
     pseudonyms: dict[tuple[int, int], str] = {}
-    for part in parts:
-        group = people.get_group(tx, part.group_id)
-        pseudonym = Text("participant {number}", number=part.number)
-        pseudonyms[part.group_id, part.number] = format_text(pseudonym, group.reader, PlainMarkup())
+    for participation in participations:
+        group = people.get_group(tx, participation.group_id)
+        pseudonym = Text("participant {number}", number=participation.number)
+        pseudonyms[participation.group_id, participation.number] = format_text(
+            pseudonym, group.reader, PlainMarkup()
+        )
         if group.stage is not GroupStatus.CLOSED:
             _leave_group(
-                ctx, part, current[part.group_id] if _is_of(part, current) else None, is_asked=is_asked
+                ctx,
+                participation,
+                current[participation.group_id] if _is_of(participation, current) else None,
+                is_asked=is_asked,
             )
-        elif _is_of(part, current):
-            memberships.end_membership(tx, current[part.group_id].id, ctx.now)
-    erasure.erase(tx, person_id, pseudonyms, removed, ctx.now, ctx.generate_key(), is_asked=is_asked)
-    return names
+        elif _is_of(participation, current):
+            memberships.end_membership(tx, current[participation.group_id].id, ctx.now)
+    erasure.erase(tx, person_id, pseudonyms, removed_from, ctx.now, ctx.generate_key(), is_asked=is_asked)
+    return left_group_names
 
 
 def _is_of(part: Part, current: dict[int, Member]) -> bool:
-    """Whether they sit there, under this number."""
+    """Return whether the person is currently a member of that group under that participant number."""
     return part.group_id in current and current[part.group_id].number == part.number
 
 
 def _latest_seats(
     ctx: CommandContext[UnitOfWork], person_id: int, parts: Sequence[Part]
 ) -> dict[int, Member]:
-    """The seats that the person has now, or had last, by group."""
-    latest = {part.group_id: memberships.find_latest(ctx.tx, part.group_id, person_id) for part in parts}
-    return {group_id: seat for group_id, seat in latest.items() if seat is not None}
+    """Return the person's current or most recent membership in each group, by group id."""
+    latest = {
+        participation.group_id: memberships.find_latest(ctx.tx, participation.group_id, person_id)
+        for participation in parts
+    }
+    return {group_id: member for group_id, member in latest.items() if member is not None}
 
 
 def _leave_group(ctx: CommandContext[UnitOfWork], part: Part, seat: Member | None, *, is_asked: bool) -> None:
-    """The person leaves the group, if they sit there. The record says that nobody knows any more who it was."""
-    tx, by = ctx.tx, part.number
-    group = people.get_group(tx, part.group_id)  # Who has left it has no `context` there.
-    there = ctx.within(
+    """End the person's membership if they have one, and record the erasure in the group's audit log."""
+    tx, participant = ctx.tx, part.number
+    group = people.get_group(tx, part.group_id)  # A former member's context does not include the group.
+    group_ctx = ctx.within(
         replace(tx.context(ctx.account if is_asked else None, ctx.request.channel, group.id), group=group)
     )
-    at, author = there.now, by if is_asked else None
-    about = {"participant": by}
+    now, actor = group_ctx.now, participant if is_asked else None
+    facts = {"participant": participant}
     if seat is not None:
-        there.emit(MemberDeactivated(by))
-        entry = audit.append_entry(tx, group.id, LEFT, at, by=author, subject=f"#{by}", facts=about)
-        offices.end_membership(there, seat, entry)
-        there.emit(MemberLeft(by))
-    audit.append_entry(tx, group.id, ERASED, at, by=author, subject=f"#{by}", facts=about)
+        group_ctx.emit(MemberDeactivated(participant))
+        entry_number = audit.append_entry(
+            tx, group.id, LEFT, now, by=actor, subject=f"#{participant}", facts=facts
+        )
+        offices.end_membership(group_ctx, seat, entry_number)
+        group_ctx.emit(MemberLeft(participant))
+    audit.append_entry(tx, group.id, ERASED, now, by=actor, subject=f"#{participant}", facts=facts)
 
 
 def poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
-    """What it counted by, of people who were erased meanwhile, is needed no more."""
+    """Delete the data about erased voters that was kept only for counting the group's polls."""
     erasure.forget_counted(ctx.tx, event.group_id)
 
 
 def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
+    """Stop the countdown to the automatic erasure of the caller's data.
+
+    Raises:
+        CommandError: The caller is unknown, or no retention period is configured.
+    """
     if ctx.person.id is None or ctx.registry.forgets_after is None:
         raise CommandError(Text("Nothing of yours is about to be erased."))
     retention.keep(ctx.tx, Forgetting(person_id=ctx.person.id, is_kept=True, at=ctx.now, counted_at=ctx.now))

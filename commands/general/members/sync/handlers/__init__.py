@@ -1,0 +1,1 @@
+"""Handlers for the changes that platforms report."""

@@ -1,4 +1,4 @@
-"""Members come and go with the place where their group meets. Who is gone takes no part until they are back."""
+"""Deactivating members who leave a group's channels or lose their role, and reactivating them on return."""
 
 from __future__ import annotations
 
@@ -25,83 +25,89 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 KEPT = timedelta(days=30)
-"""Who is gone for so long is no member any more."""
+"""How long a member can be deactivated before their membership ends."""
 _SOON = timedelta(seconds=10)
 
 
 def seen(ctx: CommandContext[UnitOfWork], command: Seen) -> Reply:
-    """A platform tells that somebody left a place, or is there."""
-    sighting = ctx.request.known.sighting
-    is_ours = ctx.group_or_none is not None or not ctx.request.channel.channel
-    if sighting is None or not is_ours:
+    """Apply a platform's report that a person has left or entered a channel or workspace, or has other roles."""
+    status = ctx.request.known.sighting
+    is_relevant = ctx.group_or_none is not None or not ctx.request.channel.channel
+    if status is None or not is_relevant:
         return Reply(())
-    tx, where = ctx.tx, ctx.request.channel
-    followed = mapping_storage.in_space(tx, mapping_storage.space_of(where)) if sighting.marks else []
-    for group_id in sorted({mark.group_id for mark in followed if mark.mark in sighting.marks}):
+    tx, channel = ctx.tx, ctx.request.channel
+    mappings = mapping_storage.in_space(tx, mapping_storage.space_of(channel)) if status.marks else []
+    for group_id in sorted({mapping.group_id for mapping in mappings if mapping.mark in status.marks}):
         people.lock_group(tx, group_id)
-        there = within(ctx, group_id)
-        if there.group.stage is not GroupStatus.CLOSED and sighting.here is not False:
-            role_mappings.seen(there, sighting, ctx.request.known.name, Joins.BY_NEW_ROLE)
-    if sighting.here is not None:
-        sync_state.note(tx, sighting.account, where.home, here=sighting.here)
-    ctx.emit(ProfileSeen(sighting.account))
-    _update_seats(ctx, sighting)
+        group_ctx = within(ctx, group_id)
+        if group_ctx.group.stage is not GroupStatus.CLOSED and status.here is not False:
+            role_mappings.seen(group_ctx, status, ctx.request.known.name, Joins.BY_NEW_ROLE)
+    if status.here is not None:
+        sync_state.note(tx, status.account, channel.home, here=status.here)
+    ctx.emit(ProfileSeen(status.account))
+    _update_seats(ctx, status)
     return Reply(())
 
 
 def person_seen(ctx: CommandContext[UnitOfWork], event: PersonSeen) -> None:
-    """Who was gone and does something there is back. Who has a role of the group is a member."""
+    """Update the caller's membership from their request: reactivate them, or admit them by a mapped role."""
     known = ctx.request.known
-    sighting = known.sighting or MemberStatus(ctx.account)
-    is_new = ctx.group.follows is not RoleSyncMode.NOTHING and role_mappings.seen(
-        ctx, sighting, known.name, Joins.ALWAYS
+    status = known.sighting or MemberStatus(ctx.account)
+    roles_changed = ctx.group.follows is not RoleSyncMode.NOTHING and role_mappings.seen(
+        ctx, status, known.name, Joins.ALWAYS
     )
-    held_by = ctx.membership_or_none.held_by if ctx.membership_or_none else ""
-    if is_new or ctx.person.gone or (held_by and sighting.has(held_by) is False):
-        if sighting.here:
-            sync_state.note(ctx.tx, sighting.account, ctx.request.channel.home, here=True)
-        _update_seats(ctx, sighting)
+    platform_role_id = ctx.membership_or_none.held_by if ctx.membership_or_none else ""
+    if roles_changed or ctx.person.gone or (platform_role_id and status.has(platform_role_id) is False):
+        if status.here:
+            sync_state.note(ctx.tx, status.account, ctx.request.channel.home, here=True)
+        _update_seats(ctx, status)
 
 
 def _update_seats(ctx: CommandContext[UnitOfWork], sighting: MemberStatus) -> None:
-    """The only place that says who is gone."""
+    """Deactivate or reactivate a person in each of their groups. No other code makes this decision."""
     tx, person_id = ctx.tx, people.find_person_id(ctx.tx, sighting.account)
     if person_id is None:
         return
-    for there in _groups_of(ctx, person_id):
-        if there.group.follows is not RoleSyncMode.NOTHING:
-            role_mappings.seen(there, sighting, "", Joins.NEVER)
-        seat = memberships.find_latest(tx, there.group.id, person_id)
-        if seat is None or seat.until is not None:
+    for group_ctx in _groups_of(ctx, person_id):
+        if group_ctx.group.follows is not RoleSyncMode.NOTHING:
+            role_mappings.seen(group_ctx, sighting, "", Joins.NEVER)
+        member = memberships.find_latest(tx, group_ctx.group.id, person_id)
+        if member is None or member.until is not None:
             continue
-        has_left = not seat.by_mail and sync_state.has_left(tx, person_id, seat.group_id)
-        is_protected = seat.role is Role.COORDINATOR or offices.has_mandate(seat, there.now)
-        needs_role = bool(seat.held_by) and not is_protected  # Members decide about those.
-        lost_role = not has_left and needs_role and seat.held_by not in sync_state.roles_of(tx, person_id)
-        if lost_role is not seat.lost_role:
-            memberships.get_row(tx, seat.id).lost_role = lost_role
-        if seat.gone_at is None and (has_left or lost_role):
-            _rests(there, seat)
-            if lost_role:  # Perhaps the role itself is gone.
-                sync_requests.ask(tx, seat.group_id, there.now + _SOON)
-        elif seat.gone_at is not None and not (has_left or lost_role):
-            _returns(there, seat)
+        has_left = not member.by_mail and sync_state.has_left(tx, person_id, member.group_id)
+        is_protected = member.role is Role.COORDINATOR or offices.has_mandate(member, group_ctx.now)
+        # Only the members can remove a protected office holder.
+        needs_role = bool(member.held_by) and not is_protected
+        lost_role = not has_left and needs_role and member.held_by not in sync_state.roles_of(tx, person_id)
+        if lost_role is not member.lost_role:
+            memberships.get_row(tx, member.id).lost_role = lost_role
+        if member.gone_at is None and (has_left or lost_role):
+            _rests(group_ctx, member)
+            if lost_role:  # The role itself may have been deleted.
+                sync_requests.ask(tx, member.group_id, group_ctx.now + _SOON)
+        elif member.gone_at is not None and not (has_left or lost_role):
+            _returns(group_ctx, member)
 
 
 def _groups_of(ctx: CommandContext[UnitOfWork], person_id: int) -> Iterator[CommandContext[UnitOfWork]]:
-    """The groups that still meet and in which a person has a seat, or had one. They are locked in the order of their
-    ids."""
+    """Yield a context for each group that is not closed and in which a person has or had a membership.
+
+    The groups are locked in the order of their ids.
+    """
     for group_id in sync_state.groups_ever(ctx.tx, person_id):
         people.lock_group(ctx.tx, group_id)
-        if (there := within(ctx, group_id)).group.stage is not GroupStatus.CLOSED:
-            yield there
+        if (group_ctx := within(ctx, group_id)).group.stage is not GroupStatus.CLOSED:
+            yield group_ctx
 
 
 def within(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
-    """The same call in this group."""
+    """Return a copy of the context for another group, without a membership.
+
+    Its time is never earlier than the group's last audit entry.
+    """
     group = people.get_group(ctx.tx, group_id)
-    at = max(ctx.now, ctx.tx.last_at(group))
-    return replace(ctx, group_or_none=group, membership_or_none=None, now=at)
+    now = max(ctx.now, ctx.tx.last_at(group))
+    return replace(ctx, group_or_none=group, membership_or_none=None, now=now)
 
 
 def _rests(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
@@ -119,59 +125,67 @@ def _returns(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
 
 
 def _tell(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> None:
-    """The record and all features."""
+    """Log a change of activation and emit `MembersChanged`."""
     log_member_event(ctx, entry, seat)
-    # Only a press takes a place that a poll keeps for its roles: a look would give it to somebody who may not want it.
+    # Only the member's own click takes a place that a poll reserves for their role. A background sync would
+    # give it to somebody who may not want it.
     by_role = bool(seat.held_by) and ctx.request.source is not RequestSource.PLACE
-    sighting = ctx.request.known.sighting
-    ctx.emit(MembersChanged((seat.number,), by_role=by_role, since=sighting.since if sighting else None))
+    status = ctx.request.known.sighting
+    ctx.emit(MembersChanged((seat.number,), by_role=by_role, since=status.since if status else None))
 
 
 def log_member_event(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
+    """Append an audit entry about a member, with no actor, and return its number."""
     facts = {"participant": seat.number}
     return append_entry(ctx.tx, ctx.group.id, entry, ctx.now, by=None, subject=f"#{seat.number}", facts=facts)
 
 
 def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
-    """There may be a coordinator again. Of people whom others brought in, the platform is asked. So it is after each
-    event: a look that was under way may have told something older."""
+    """Update the acting coordinators, and request a sync unless members only changed their own membership.
+
+    The platform is asked about people whom others have added. It is also asked after each of its own
+    events, because a sync that was in progress may have reported an older state.
+    """
     sync_state.keep_coordinated(ctx.tx, ctx.group.id, ctx.now)
-    own = ctx.membership_or_none
-    if ctx.request.source is RequestSource.PLACE or (own is not None and event.participants != (own.number,)):
+    caller = ctx.membership_or_none
+    if ctx.request.source is RequestSource.PLACE or (
+        caller is not None and event.participants != (caller.number,)
+    ):
         sync_requests.ask(ctx.tx, ctx.group.id, ctx.now + _SOON)
 
 
 def deleted(ctx: CommandContext[UnitOfWork], command: Deleted) -> Reply:
-    """A role was deleted. Who had it stays a member, until the coordinators choose another role."""
-    tx, where = ctx.tx, ctx.request.channel
-    for mark in mapping_storage.in_space(tx, mapping_storage.space_of(where)):
-        if mark.mark not in command.roles or mark.gone:
+    """Record that platform roles were deleted. Their holders stay members until a coordinator maps another role."""
+    tx, channel = ctx.tx, ctx.request.channel
+    for mapping in mapping_storage.in_space(tx, mapping_storage.space_of(channel)):
+        if mapping.mark not in command.roles or mapping.gone:
             continue
-        people.lock_group(tx, mark.group_id)
-        mapping_storage.lose(tx, mark.id)
-        # Where people are only counted, a press without the role looks the same whether it was taken or deleted.
-        for seat in memberships.by_role(tx, mark.group_id, mark.mark) if mark.people else ():
-            if seat.lost_role and seat.gone_at is not None and seat.gone_at > mark.counted_at:
-                for account in linking.of_participant(tx, mark.group_id, seat.number):
-                    if account.platform == where.platform:
-                        sync_state.note_roles(tx, seat.person_id, account, {mark.mark}, set())
+        people.lock_group(tx, mapping.group_id)
+        mapping_storage.lose(tx, mapping.id)
+        # Where holders are only counted, a click without the role looks the same whether the role was revoked
+        # or deleted.
+        for member in memberships.by_role(tx, mapping.group_id, mapping.mark) if mapping.people else ():
+            if member.lost_role and member.gone_at is not None and member.gone_at > mapping.counted_at:
+                for account in linking.of_participant(tx, mapping.group_id, member.number):
+                    if account.platform == channel.platform:
+                        sync_state.note_roles(tx, member.person_id, account, {mapping.mark}, set())
                         _update_seats(ctx, MemberStatus(account))
-        within(ctx, mark.group_id).emit(RolesCounted(ctx.now))
-        delivery_log.wake_coordinators(tx, mark.group_id, ctx.now)
+        within(ctx, mapping.group_id).emit(RolesCounted(ctx.now))
+        delivery_log.wake_coordinators(tx, mapping.group_id, ctx.now)
     return Reply(())
 
 
-# The place itself
+# Channels
 
 
 def opened(ctx: CommandContext[UnitOfWork], command: Open) -> Reply:
-    """What could not be posted there is posted now, and what we could not ask is asked."""
+    """Retry the sync requests and dead letters of a channel that is accessible again."""
     sync_requests.ask_again(ctx.tx, str(ctx.request.channel.home), ctx.now)
     dead_letters.retry_dead_letters(ctx.tx, str(ctx.request.channel.home), ctx.now)
     return Reply(())
 
 
 def moved(ctx: CommandContext[UnitOfWork], command: Moved) -> Reply:
-    """The group of the channel, its cards and what waits there go along."""
+    """Move a channel's group, cards and queued messages to the channel's new id."""
     address_changes.move_channel(ctx.tx, ctx.request.channel.home, ChannelRef.parse(command.to))
     return Reply(())

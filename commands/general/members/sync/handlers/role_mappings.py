@@ -1,4 +1,7 @@
-"""Roles and user groups: who has one speaks for its stakeholder group, from the first press on."""
+"""Mappings from platform roles and user groups to stakeholder groups and roles.
+
+Anyone who has a mapped role is a member from their first interaction.
+"""
 
 from __future__ import annotations
 
@@ -36,23 +39,23 @@ from storage.members.role_mappings import RoleMapping
 from storage.polls import office_votes
 from storage.session import UnitOfWork
 
-# What a group follows
+# Adding and removing mappings
 
 
 def followed(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
-    """From now on, who has it is a member. Returns how many they are."""
+    """Map a platform role, make its known holders members, and return a sentence that describes the effect."""
     tx, group, role = ctx.tx, ctx.group, event.role
-    speaks = _stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
-    before = role_mappings.by_mark(tx, group.id, role.mark)
-    if before is not None and before.role is not event.part:
-        _end_mapping(ctx, before)
+    stakeholder_id = _stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
+    previous = role_mappings.by_mark(tx, group.id, role.mark)
+    if previous is not None and previous.role is not event.part:
+        _end_mapping(ctx, previous)
     role_mappings.add(
         tx,
         group_id=group.id,
         space=role_mappings.space_of(ctx.request.channel),
         mark=role.mark,
         name=role.name,
-        stakeholder_id=speaks,
+        stakeholder_id=stakeholder_id,
         role=event.part,
         people=role.people if role.unread else 0,
         counted_at=ctx.now,
@@ -64,8 +67,9 @@ def followed(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyTe
     for account, name in role.accounts.items():
         if account not in erased or people.find_person_id(tx, account) is not None:
             seen(ctx, MemberStatus(account, marks=frozenset((role.mark,))), name, Joins.ALWAYS)
-    if (own := ctx.request.known.sighting) is not None:  # Else they would count twice.
-        seen(ctx, own, ctx.request.known.name, Joins.NEVER)
+    # Otherwise the caller would be counted twice.
+    if (caller_status := ctx.request.known.sighting) is not None:
+        seen(ctx, caller_status, ctx.request.known.name, Joins.NEVER)
     sync_requests.ask(tx, group.id, ctx.now)
     if event.part is not Role.MEMBER:
         return Text(
@@ -77,39 +81,47 @@ def followed(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyTe
 
 
 def dropped(ctx: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyText | None:
-    """Who has it is no member by that any more."""
-    mark = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role.mark)
-    if mark is None:
+    """Delete a role mapping and end the memberships that depend on it.
+
+    Coordinators and protected office holders stay members.
+
+    Returns:
+        A confirmation, or None if the role is not mapped.
+    """
+    mapping = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role.mark)
+    if mapping is None:
         return None
-    _end_mapping(ctx, mark)
-    role_mappings.remove(ctx.tx, mark.id)
-    for seat in memberships.by_role(ctx.tx, ctx.group.id, mark.mark):
-        if offices.is_protected(ctx, seat) or seat.role is Role.COORDINATOR:
-            memberships.get_row(ctx.tx, seat.id).held_by = ""
+    _end_mapping(ctx, mapping)
+    role_mappings.remove(ctx.tx, mapping.id)
+    for member in memberships.by_role(ctx.tx, ctx.group.id, mapping.mark):
+        if offices.is_protected(ctx, member) or member.role is Role.COORDINATOR:
+            memberships.get_row(ctx.tx, member.id).held_by = ""
             continue
-        offices.require_not_involved(ctx, seat)
-        ctx.emit(MemberDeactivated(seat.number))  # Votes that were given stay.
-        memberships.get_row(ctx.tx, seat.id).lost_role = True  # They did not leave of their own accord.
-        about = NewEntity(seat.group_id, f"#{seat.number}")
+        offices.require_not_involved(ctx, member)
+        # Votes that were already cast still count.
+        ctx.emit(MemberDeactivated(member.number))
+        # They did not leave of their own accord.
+        memberships.get_row(ctx.tx, member.id).lost_role = True
+        subject = NewEntity(member.group_id, f"#{member.number}")
         offices.end_membership(
-            ctx, seat, log_event(ctx, "member.removed", about, {"participant": seat.number})
+            ctx, member, log_event(ctx, "member.removed", subject, {"participant": member.number})
         )
-        ctx.emit(MemberLeft(seat.number))
+        ctx.emit(MemberLeft(member.number))
     _note(ctx)
     ctx.emit(RolesCounted(ctx.now))
-    _append(ctx, "place.dropped", {"role": mark.name})
-    return Text("{role} no longer counts here.", role=mark.name)
+    _append(ctx, "place.dropped", {"role": mapping.name})
+    return Text("{role} no longer counts here.", role=mapping.name)
 
 
 def _end_mapping(ctx: CommandContext[UnitOfWork], mark: RoleMapping) -> None:
     """Take away the office that a platform role gave. Coordinators keep theirs until the members decide."""
-    for seat in memberships.with_mark(ctx.tx, ctx.group.id, mark.mark):
-        if seat.mapped_role != mark.role.value:
+    for member in memberships.with_mark(ctx.tx, ctx.group.id, mark.mark):
+        if member.mapped_role != mark.role.value:
             continue
-        if mark.role is Role.COORDINATOR and _must_stay(ctx, seat):
-            offices.keep_mapped_role(ctx, seat)
+        if mark.role is Role.COORDINATOR and _must_stay(ctx, member):
+            offices.keep_mapped_role(ctx, member)
         else:
-            offices.set_mapped_role(ctx, seat, None)
+            offices.set_mapped_role(ctx, member, None)
 
 
 def _must_stay(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
@@ -118,88 +130,96 @@ def _must_stay(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
 
 
 def _note(ctx: CommandContext[UnitOfWork]) -> None:
-    """Presses tell of roles. The group says whether that matters to it."""
-    known = role_mappings.list_for_group(ctx.tx, ctx.group.id)
-    parts = any(mark.role is not Role.MEMBER for mark in known)
-    follows = RoleSyncMode.PARTS if parts else RoleSyncMode.VOTERS if known else RoleSyncMode.NOTHING
-    groups.get_row(ctx.tx, ctx.group.id).follows = follows
+    """Store whether the platform roles that come with each request matter to the group."""
+    mappings = role_mappings.list_for_group(ctx.tx, ctx.group.id)
+    grants_roles = any(mapping.role is not Role.MEMBER for mapping in mappings)
+    mode = RoleSyncMode.PARTS if grants_roles else RoleSyncMode.VOTERS if mappings else RoleSyncMode.NOTHING
+    groups.get_row(ctx.tx, ctx.group.id).follows = mode
 
 
 def _stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
-    """The stakeholder group of this name, which is added if there is none."""
-    standing = groups.list_stakeholders(tx, group_id)
-    if not any(each.folded == normalize_name(name) for each in standing):
-        groups.add_stakeholder(tx, group_id, name, len(standing))
-        standing = groups.list_stakeholders(tx, group_id)
-    found = next(each for each in standing if each.folded == normalize_name(name))
-    if found.closed:
-        groups.change_stakeholder(tx, found.id, found.name, len(standing), closed=False)
-    return found.id
+    """Return the id of the stakeholder group with this name, adding or reopening it if necessary."""
+    stakeholders = groups.list_stakeholders(tx, group_id)
+    if not any(stakeholder.folded == normalize_name(name) for stakeholder in stakeholders):
+        groups.add_stakeholder(tx, group_id, name, len(stakeholders))
+        stakeholders = groups.list_stakeholders(tx, group_id)
+    match = next(stakeholder for stakeholder in stakeholders if stakeholder.folded == normalize_name(name))
+    if match.closed:
+        groups.change_stakeholder(tx, match.id, match.name, len(stakeholders), closed=False)
+    return match.id
 
 
 def _append(ctx: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
-    by = ctx.membership_or_none.number if ctx.membership_or_none else None
-    append_entry(ctx.tx, ctx.group.id, kind, ctx.now, by=by, facts=dict(facts))
+    actor = ctx.membership_or_none.number if ctx.membership_or_none else None
+    append_entry(ctx.tx, ctx.group.id, kind, ctx.now, by=actor, facts=dict(facts))
 
 
-# What the platform says of somebody
+# Applying a person's platform roles
 
 
 class Joins(Enum):
-    """Whether somebody who has a role and is no member becomes one."""
+    """When a non-member who has a mapped role becomes a member."""
 
     NEVER = auto()
     BY_NEW_ROLE = auto()
-    """Nobody who left the group, or erased their data, comes back unasked."""
+    """Only if the role is new to them. Nobody who left the group or erased their data is brought back unasked."""
     ALWAYS = auto()
 
 
 def seen(ctx: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, joins: Joins) -> bool:
-    """Notes which of the group's roles an account has, and what follows for the seat. Returns whether that is new."""
+    """Store which mapped roles an account has, and update its membership, stakeholder group and role to match.
+
+    Returns:
+        Whether the account's roles changed or it became a member.
+    """
     tx, group, account = ctx.tx, ctx.group, sighting.account
-    followed = role_mappings.list_for_group(tx, group.id)
-    told = [
-        mark
-        for mark in followed
-        if mark.space == role_mappings.space_of(ctx.request.channel) and not mark.gone
+    mappings = role_mappings.list_for_group(tx, group.id)
+    reported = [
+        mapping
+        for mapping in mappings
+        if mapping.space == role_mappings.space_of(ctx.request.channel) and not mapping.gone
     ]
-    has, lost = ({mark.mark for mark in told if sighting.has(mark.mark) is each} for each in (True, False))
+    held, lost = (
+        {mapping.mark for mapping in reported if sighting.has(mapping.mark) is is_held}
+        for is_held in (True, False)
+    )
     person_id = people.find_person_id(tx, account)
-    if person_id is None and has and joins is Joins.BY_NEW_ROLE and erased_accounts.among(tx, [account]):
+    if person_id is None and held and joins is Joins.BY_NEW_ROLE and erased_accounts.among(tx, [account]):
         return False
-    if person_id is None and (not has or joins is Joins.NEVER):
+    if person_id is None and (not held or joins is Joins.NEVER):
         return False
     person_id = person_id or people.person_of(tx, account, name, ctx.now)
-    changed = sync_state.note_roles(tx, person_id, account, has, lost)
+    changed = sync_state.note_roles(tx, person_id, account, held, lost)
     roles = sync_state.roles_of(tx, person_id)
-    own = [mark for mark in followed if mark.mark in roles]
-    live = [mark for mark in own if not mark.gone]
-    speaks = next((mark for mark in live if mark.votes), None)
-    seat = memberships.find_latest(tx, group.id, person_id)
-    if seat is None or seat.until is not None:
-        is_new = joins is Joins.BY_NEW_ROLE and (seat is None or bool(changed & has))
-        if not live or not (is_new or joins is Joins.ALWAYS) or (seat is not None and seat.removed):
+    own_mappings = [mapping for mapping in mappings if mapping.mark in roles]
+    live = [mapping for mapping in own_mappings if not mapping.gone]
+    voting_mapping = next((mapping for mapping in live if mapping.votes), None)
+    member = memberships.find_latest(tx, group.id, person_id)
+    if member is None or member.until is not None:
+        is_new = joins is Joins.BY_NEW_ROLE and (member is None or bool(changed & held))
+        if not live or not (is_new or joins is Joins.ALWAYS) or (member is not None and member.removed):
             return bool(changed)
         name = name or people.name_of(tx, person_id)
-        seat = _comes_in(ctx, person_id, name, speaks or live[0], seat, sighting.since)
-        changed.add(seat.held_by)
-    elif speaks is not None and seat.held_by:
-        if seat.held_by not in roles:
-            _speaks_for(ctx, seat, speaks, speaks.mark)
-    elif speaks is not None and seat.votes and seat.stakeholder_id is None and not seat.pending:
-        _speaks_for(ctx, seat, speaks, "")  # They were here before, and stay without the role.
-    part = max((mark.role for mark in own), key=lambda role: role.rank, default=None)
-    _lends(ctx, seat, part)
+        member = _comes_in(ctx, person_id, name, voting_mapping or live[0], member, sighting.since)
+        changed.add(member.held_by)
+    elif voting_mapping is not None and member.held_by:
+        if member.held_by not in roles:
+            _speaks_for(ctx, member, voting_mapping, voting_mapping.mark)
+    elif voting_mapping is not None and member.votes and member.stakeholder_id is None and not member.pending:
+        # They were already a member, so their membership does not depend on the role.
+        _speaks_for(ctx, member, voting_mapping, "")
+    highest_role = max((mapping.role for mapping in own_mappings), key=lambda role: role.rank, default=None)
+    _lends(ctx, member, highest_role)
     return bool(changed)
 
 
 def chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
-    """Somebody with several roles speaks for another one of them."""
-    seat = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
-    mark = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role)
-    assert seat is not None, "who chooses is a member"
-    assert mark is not None, "it was offered"
-    _speaks_for(ctx, seat, mark, mark.mark)
+    """Move a member who has several mapped roles to the stakeholder group of the one that they chose."""
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
+    mapping = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role)
+    assert member is not None, "who chooses is a member"
+    assert mapping is not None, "it was offered"
+    _speaks_for(ctx, member, mapping, mapping.mark)
 
 
 def _comes_in(
@@ -212,7 +232,7 @@ def _comes_in(
 ) -> Member:
     tx, group = ctx.tx, ctx.group
     number = before.number if before else memberships.next_number(tx, group.id)
-    seat_id = memberships.add_membership(
+    membership_id = memberships.add_membership(
         tx,
         group.id,
         person_id,
@@ -242,13 +262,13 @@ def _comes_in(
         personal={"name": (ctx.generate_key(), name)},
     )
     ctx.emit(MembersChanged((number,), by_role=True, since=since))
-    seat = memberships.find_member(tx, seat_id)
-    assert seat is not None, "it was just written"
-    return seat
+    member = memberships.find_member(tx, membership_id)
+    assert member is not None, "it was just written"
+    return member
 
 
 def _speaks_for(ctx: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping, holds: str) -> None:
-    """They have another role now, or their first one."""
+    """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
     row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
     row.stakeholder_id, row.held_by = mark.stakeholder_id, holds
     facts: dict[str, AuditValue] = {
@@ -269,55 +289,57 @@ def _speaks_for(ctx: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping
 
 
 def _lends(ctx: CommandContext[UnitOfWork], seat: Member, part: Role | None) -> None:
-    """A role can have any part in the group that a person can have, for as long as somebody has it."""
-    lent = part if part is not None and part.rank > seat.role.rank else None
-    if not offices.set_mapped_role(ctx, seat, lent):
-        lent = Role(seat.mapped_role) if seat.mapped_role else None
-    now = memberships.find_member(ctx.tx, seat.id) if lent is not None else None
-    if lent is not None and now is not None and lent.rank > now.acts_as.rank:
+    """Give a member a higher role for as long as they have the platform role that is mapped to it."""
+    granted = part if part is not None and part.rank > seat.role.rank else None
+    if not offices.set_mapped_role(ctx, seat, granted):
+        granted = Role(seat.mapped_role) if seat.mapped_role else None
+    current = memberships.find_member(ctx.tx, seat.id) if granted is not None else None
+    if granted is not None and current is not None and granted.rank > current.acts_as.rank:
         row = memberships.get_row(ctx.tx, seat.id)
-        row.lent_role, row.lent_until = lent, None
+        row.lent_role, row.lent_until = granted, None
 
 
-# A role is deleted
+# Replacing a deleted role
 
 
 def replace_role(ctx: CommandContext[UnitOfWork], command: ReplaceRole) -> Reply:
-    """Another role takes the place of one that was deleted."""
+    """Replace the mapping of a deleted platform role with one for another role, keeping its members."""
     tx, old = ctx.tx, command.old
-    role = next((each for each in ctx.request.known.user_groups.values() if each.mark), None)
+    role = next(
+        (user_group for user_group in ctx.request.known.user_groups.values() if user_group.mark), None
+    )
     if role is None:
         raise not_found(Text("There is no role or user group {name} here.", name=" ".join(command.role)))
     _end_mapping(ctx, old)
     role_mappings.remove(tx, old.id)
     memberships.give_other_role(tx, ctx.group.id, old.mark, role.mark)
-    told = ctx.emit(RoleMappingAdded(role, old.stakeholder, old.role))
+    texts = ctx.emit(RoleMappingAdded(role, old.stakeholder, old.role))
     _append(ctx, "place.dropped", {"role": old.name})
-    return Reply(tuple(map(Paragraph, told)))
+    return Reply(tuple(map(Paragraph, texts)))
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    """With a menu of roles, where the platform has one."""
+    """Offer a role picker in the form, if the platform has one."""
     if not ctx.request.known.picks_roles:
         return form
-    asked = FormField("role roles", Text("Role or user group"), FieldType.ROLES, required=True)
-    return replace(form, fields=(asked,))
+    role_field = FormField("role roles", Text("Role or user group"), FieldType.ROLES, required=True)
+    return replace(form, fields=(role_field,))
 
 
-# How many they are
+# Counting the holders of roles
 
 
 def counted(ctx: CommandContext[UnitOfWork], command: Counted) -> Reply:
-    """The platform counted."""
-    numbers = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
+    """Store how many people have each mapped role. The command lists role ids and counts alternately."""
+    counts = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
     counted_before: dict[int, datetime] = {}
-    for mark in role_mappings.in_space(ctx.tx, role_mappings.space_of(ctx.request.channel)):
-        if mark.mark in numbers and not mark.gone:
-            people.lock_group(ctx.tx, mark.group_id)
-            role_mappings.count(ctx.tx, mark.id, numbers[mark.mark], ctx.now)
-            counted_before[mark.group_id] = max(
-                mark.counted_at, counted_before.get(mark.group_id, mark.counted_at)
+    for mapping in role_mappings.in_space(ctx.tx, role_mappings.space_of(ctx.request.channel)):
+        if mapping.mark in counts and not mapping.gone:
+            people.lock_group(ctx.tx, mapping.group_id)
+            role_mappings.count(ctx.tx, mapping.id, counts[mapping.mark], ctx.now)
+            counted_before[mapping.group_id] = max(
+                mapping.counted_at, counted_before.get(mapping.group_id, mapping.counted_at)
             )
-    for group_id, last_at in counted_before.items():
-        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit(RolesCounted(last_at))
+    for group_id, counted_at in counted_before.items():
+        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit(RolesCounted(counted_at))
     return Reply(())

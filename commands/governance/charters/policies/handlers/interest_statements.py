@@ -1,5 +1,7 @@
-"""The question for each member. They answer it by their statement of interest, and are asked each year whether that is
-still right (GNSO Operating Procedures, 5.3)."""
+"""Handlers for the standing question to members, which they answer in their statement of interest.
+
+Members are asked each year whether the statement is still correct (GNSO Operating Procedures, 5.3).
+"""
 
 from __future__ import annotations
 
@@ -18,7 +20,7 @@ from storage.session import UnitOfWork
 
 
 def ask_everybody(ctx: CommandContext[UnitOfWork]) -> None:
-    """The group has a new question."""
+    """Ask every member for a statement of interest, after the standing question has changed."""
     members = policies.members(ctx.tx, ctx.group.id)
     for participant, _ in members:
         policies.ask_member(ctx.tx, ctx.group.id, participant, ctx.now)
@@ -26,16 +28,22 @@ def ask_everybody(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def ask_newcomers(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+    """Ask the changed members who have never made a statement to answer the standing question, if any."""
     tx, group = ctx.tx, ctx.group_or_none
     if group is None or not policies.of_group(tx, group.id).member_question:
         return
-    new = [each for each in event.participants if interests.last(tx, group.id, each, None) is None]
-    for participant in new:
+    newcomers = [
+        participant
+        for participant in event.participants
+        if interests.last(tx, group.id, participant, None) is None
+    ]
+    for participant in newcomers:
         policies.ask_member(tx, group.id, participant, ctx.now)
-    delivery_log.wake_participants(tx, group.id, new, ctx.now)
+    delivery_log.wake_participants(tx, group.id, newcomers, ctx.now)
 
 
 def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmStatement) -> Reply:
+    """Confirm that the caller's statement of interest is still correct, closing any pending request."""
     tx, group_id, number = ctx.tx, ctx.group.id, ctx.membership.number
     statement = interests.last(tx, group_id, number, None)
     if not statement:

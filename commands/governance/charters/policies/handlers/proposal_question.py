@@ -1,5 +1,8 @@
-"""The question for each proposal. It comes after posting, so no window grows. A poll keeps the question that it was
-asked, also when the group has another one later."""
+"""Handlers for the standing question about each proposal.
+
+It is asked after the proposal is posted, so that no form gets longer. A poll keeps the question that it was
+asked, even if the group later changes it.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +27,7 @@ from storage.session import UnitOfWork
 
 
 def ask(ctx: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | None:
+    """Attach the group's standing question to a new proposal and return it, or None if there is none."""
     question = policies.of_group(ctx.tx, ctx.group.id).proposal_question
     if not question:
         return None
@@ -32,30 +36,35 @@ def ask(ctx: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | No
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    asked = policies.of_poll(ctx.tx, known["poll"].id) if "poll" in known else None
-    return replace(form.filled({"text": asked.text}), question=verbatim(asked.question)) if asked else form
+    """Show the standing question in the form, and prefill the current answer."""
+    stored = policies.of_poll(ctx.tx, known["poll"].id) if "poll" in known else None
+    return replace(form.filled({"text": stored.text}), question=verbatim(stored.question)) if stored else form
 
 
 def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
-    asked = may_answer(ctx, command.poll)
-    require_change(asked.text, command.text)
+    """Save the answer to the standing question about a proposal."""
+    stored = may_answer(ctx, command.poll)
+    require_change(stored.text, command.text)
     seq = audit.log_event(
-        ctx, "words.answered", command.poll, {"question": asked.question}, text=command.text
+        ctx, "words.answered", command.poll, {"question": stored.question}, text=command.text
     )
     policies.answer_proposal(ctx.tx, command.poll.id, seq)
     return Reply.of(saved(command.text))
 
 
 def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """In the details of a poll, and on its page."""
-    asked = policies.of_poll(ctx.tx, poll.id)
-    if asked is None:
+    """Return the standing question and its answer, for a poll's details and web page."""
+    stored = policies.of_poll(ctx.tx, poll.id)
+    if stored is None:
         return RelatedDetails()
-    question, text = verbatim(asked.question), text_or_erased(asked.text) if asked.seq else Text("No answer.")
+    question, text = (
+        verbatim(stored.question),
+        text_or_erased(stored.text) if stored.seq else Text("No answer."),
+    )
     blocks: tuple[Block, ...] = (Paragraph(with_label(question, text)),)
     if ctx.is_page:
         blocks = Heading(question), Paragraph(text)
     if passes_guard(may_answer, ctx, poll):
-        label = Text("Change answer") if asked.seq else Text("Answer")
+        label = Text("Change answer") if stored.seq else Text("Answer")
         blocks += (ButtonRow((make_button(label, Answer.path, poll.group_id, poll=poll.key),)),)
     return RelatedDetails(first=blocks) if ctx.is_page and not poll.asks_everybody else RelatedDetails(blocks)

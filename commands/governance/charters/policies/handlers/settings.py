@@ -1,4 +1,4 @@
-"""Coordinators set the three texts, and everybody reads them."""
+"""Handlers that show and set the participation policy."""
 
 from __future__ import annotations
 
@@ -23,23 +23,24 @@ from storage.meetings import meetings
 from storage.session import UnitOfWork
 
 _PARAMETERS: Final = Set.form.fields
-"""In the order of `OwnTexts`."""
+"""The command's parameter names, in the order of the policy's fields."""
 _NOTHING: Final = ("-", "–", "—", "none")
 _MEETINGS: Final = 20
-"""So many cards of coming meetings get the new terms."""
+"""Number of upcoming meetings whose cards are updated with new terms."""
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
-    texts = policies.of_group(ctx.tx, ctx.group.id)
+    """Show the group's terms and standing questions."""
+    policy = policies.of_group(ctx.tx, ctx.group.id)
     edit = (ButtonRow((make_button(Text("Edit"), Set.path, ctx.group.id),)),) if ctx.is_coordinator else ()
-    return Reply((Heading(Text("Terms and questions")), _listed(texts), *edit))
+    return Reply((Heading(Text("Terms and questions")), _listed(policy), *edit))
 
 
 def _listed(texts: OwnTexts) -> Block:
-    kinds = (get_signature(Set).by_name[name].kind for name in _PARAMETERS)
+    params = (get_signature(Set).by_name[name].kind for name in _PARAMETERS)
     rows = tuple(
-        (kind.label or kind.description, verbatim(text))
-        for kind, text in zip(kinds, texts, strict=True)
+        (param.label or param.description, verbatim(text))
+        for param, text in zip(params, texts, strict=True)
         if text
     )
     return (
@@ -48,30 +49,37 @@ def _listed(texts: OwnTexts) -> Block:
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the current policy."""
     return form.filled(dict(zip(_PARAMETERS, policies.of_group(ctx.tx, ctx.group.id), strict=True)))
 
 
 def set_texts(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
+    """Set, keep or remove the terms and each standing question, and offer to undo the change.
+
+    Raises:
+        FormRequired: No text was given.
+    """
     before = policies.of_group(ctx.tx, ctx.group.id)
     emptied = ctx.request.given.keys() & _PARAMETERS if ctx.request.source is RequestSource.FORM else set()
     if command == Set() and not emptied:
         raise FormRequired(Set.path)
 
-    def wanted(name: str, old: str) -> str:
-        typed: str = getattr(command, name)
-        return "" if typed in _NOTHING or (not typed and name in emptied) else typed or old
+    def resolve_text(name: str, old: str) -> str:
+        raw: str = getattr(command, name)
+        return "" if raw in _NOTHING or (not raw and name in emptied) else raw or old
 
-    texts = OwnTexts(*map(wanted, _PARAMETERS, before))
-    require_change(before, texts)
-    reply = _save(ctx, before, texts)
-    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(ctx, Set, before=before, after=texts))))
+    policy = OwnTexts(*map(resolve_text, _PARAMETERS, before))
+    require_change(before, policy)
+    reply = _save(ctx, before, policy)
+    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(ctx, Set, before=before, after=policy))))
 
 
 def set_back(ctx: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
-    now = policies.of_group(ctx.tx, ctx.group.id)
-    if now != OwnTexts(*step["after"]):
+    """Restore the previous policy, unless it has been changed again since."""
+    current = policies.of_group(ctx.tx, ctx.group.id)
+    if current != OwnTexts(*step["after"]):
         raise undo_conflict_error()
-    return _save(ctx, now, OwnTexts(*step["before"]))
+    return _save(ctx, current, OwnTexts(*step["before"]))
 
 
 def _save(ctx: CommandContext[UnitOfWork], before: OwnTexts, texts: OwnTexts) -> Reply:

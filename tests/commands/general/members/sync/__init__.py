@@ -1,0 +1,1 @@
+"""Tests of member sync and role mappings."""

@@ -1,4 +1,4 @@
-"""Members come and go with the place where their group meets."""
+"""Member sync: members who leave or return to the group's channel."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ async def test_nobody_waits_for_who_is_gone_and_their_vote_stays(world: World) -
     assert "1 of 5 voted, 4 needed." in (await dan.leaves()).post()
     assert not (await fay.leaves()).posts, "a poll needs at least two thirds of what it needed at first"
 
-    for refused in (
+    for rejected in (
         await eve.presses("No", on="P-1"),
         await eve.whispers("/poll list"),
         await eve.says("/join"),
     ):
-        assert refused.text == OUT
+        assert rejected.text == OUT
     inbox = (await eve.whispers("/inbox")).text
     assert OUT in inbox
     assert "Adopt?" not in inbox
@@ -64,10 +64,10 @@ async def test_closing_waits_for_nobody_who_is_gone_or_away_and_the_quorum_keeps
 async def test_coordinators_read_one_line_and_after_a_month_the_membership_ends(world: World) -> None:
     ana, ben, cleo, dan, *_ = await seated(world, **dict.fromkeys(EIGHT, GOVERNMENT))
     await ana.says('/action add "Minutes" who:@ben due:friday')
-    for each in (ben, cleo, dan):
-        await each.leaves()
-    (told,) = (await world.passes(days=1)).told("ana")
-    assert "3 members left the channel: ben, cleo and dan." in told
+    for actor in (ben, cleo, dan):
+        await actor.leaves()
+    (notification,) = (await world.passes(days=1)).told("ana")
+    assert "3 members left the channel: ben, cleo and dan." in notification
     message = world.card("They cannot read", "dm:ana").blocks
     as_in_book("gone", message[:2], who="ben", who2="cleo", who3="dan")
     await ana.presses("Remove them")
@@ -114,8 +114,8 @@ async def test_who_left_their_only_group_goes_on_reading_its_language(world: Wor
     ana, ben = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT)
     await ana.says("/group set language:fr zone:Nairobi")
     await ana.says('/member remove @ben "Autre poste"')
-    (told,) = (await world.passes(days=1)).told("ben")
-    assert "Vous n’êtes plus membre" in told
+    (message,) = (await world.passes(days=1)).told("ben")
+    assert "Vous n’êtes plus membre" in message
     assert "Nairobi" in (await ben.whispers("/settings")).text
 
 

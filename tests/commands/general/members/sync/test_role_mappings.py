@@ -1,4 +1,4 @@
-"""Who has a role of the place speaks for its stakeholder group. Nobody joins, and nobody keeps a list."""
+"""Role mappings: a platform role makes its holders members of a stakeholder group."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ ONLY = "Only @delegates and @ngo can vote here."
 
 
 async def by_roles(world: World) -> Actor:
-    """Ana sets up a group in which four delegates and ten people of the NGOs can vote."""
+    """Create Ana's group, in which four delegates and ten NGO members can vote."""
     for number in range(4):
         await world.person(f"d{number}").gets("@delegates")
     for number in range(10):
         await world.person(f"n{number}").gets("@ngo")
     ana = world.person("ana")
-    heard = await ana.says('/group create "Tea" stakeholders:"@delegates, @ngo"')
-    assert "Tea is ready. 15 people can vote." in heard.text, "and she"
-    assert "@delegates and @ngo vote here with one tap." in heard.post()
+    response = await ana.says('/group create "Tea" stakeholders:"@delegates, @ngo"')
+    assert "Tea is ready. 15 people can vote." in response.text, "and she"
+    assert "@delegates and @ngo vote here with one tap." in response.post()
     return ana
 
 
@@ -35,14 +35,15 @@ async def test_the_first_press_is_a_vote_also_in_polls_that_are_open(world: Worl
     assert "2 of 16 voted" in (await ana.says("/poll show P-1")).text.replace(
         "Votes so far: 2 of 16", "2 of 16 voted"
     )
-    for refused in (await zoe.presses("Yes"), await zoe.says("/join")):
-        assert refused.text == ONLY
+    for rejected in (await zoe.presses("Yes"), await zoe.says("/join")):
+        assert rejected.text == ONLY
 
 
 async def test_the_count_at_the_opening_says_how_many_must_vote_on_each_part(world: World) -> None:
     ana = await by_roles(world)
     await world.passes(hours=1)
-    world.stage.callers.roles["@ngo"] |= {account(f"new{number}") for number in range(40)}  # Nobody tells us.
+    # The platform sends no event.
+    world.stage.callers.roles["@ngo"] |= {account(f"new{number}") for number in range(40)}
     await ana.says('/poll "Adopt?" parts:"Purpose | Costs"')
     await world.app.engine.handle(world.stage.callers.counts())
     for short in ("P-1", "P-1.2"):
@@ -55,8 +56,8 @@ async def test_who_loses_the_role_rests_and_keeps_the_vote(world: World) -> None
     ana = await by_roles(world)
     nia, ned = world.people("n0", "n1")
     await ana.says('/poll "Adopt?"')
-    for each in (nia, ned):
-        assert "You represent: ngo." in (await each.presses("Yes")).text
+    for actor in (nia, ned):
+        assert "You represent: ngo." in (await actor.presses("Yes")).text
     await ned.gets("@delegates")
     await ned.loses("@ngo")
     assert "Changed: you now vote no." in (await ned.presses("No")).text, "he speaks for the others now"
@@ -84,8 +85,8 @@ async def test_roles_come_and_go_and_can_have_any_part(world: World) -> None:
 
 async def test_who_takes_a_role_after_the_opening_does_not_decide(world: World) -> None:
     ana, ben, *late = world.people("ana", "ben", "cleo", "dan", "eve")
-    for each in (ana, ben):
-        await each.gets("@ngo")
+    for actor in (ana, ben):
+        await actor.gets("@ngo")
     assert "2 people can vote." in (await ana.says('/group create "Tea" stakeholders:@ngo')).text, (
         "she counts once"
     )
@@ -94,10 +95,10 @@ async def test_who_takes_a_role_after_the_opening_does_not_decide(world: World) 
     await ana.says('/poll "Adopt?"')
     await ana.presses("No", on="P-2")
     assert "2 of 2 voted" in (await ben.presses("No", on="P-2")).post()
-    for each in late:
+    for actor in late:
         await world.passes(minutes=1)
-        await each.gets("@ngo")
-        assert "This poll opened before you joined" in (await each.presses("Yes", on="P-2")).text
+        await actor.gets("@ngo")
+        assert "This poll opened before you joined" in (await actor.presses("Yes", on="P-2")).text
     assert "eve" in (await ana.says("/member list")).text, "what a refused press tells is kept"
     assert "Did not pass" in (await ana.says("/poll close P-2 sure:yes")).text
     await ana.loses("@ngo")
@@ -138,21 +139,21 @@ async def test_who_has_two_roles_chooses_until_the_first_vote_counts(world: Worl
 
 async def test_a_second_role_counts_only_in_polls_that_opened_after_it_was_taken(world: World) -> None:
     ana, early, known, silent = world.people("ana", "early", "known", "silent")
-    for each in (ana, early, known, silent):
-        await each.gets("@ngo")
+    for actor in (ana, early, known, silent):
+        await actor.gets("@ngo")
     await early.gets("@youth")
     await ana.says('/group create "Tea" stakeholders:"@ngo, @youth"')
-    for each in (early, known):
-        await each.says("/join")
+    for actor in (early, known):
+        await actor.says("/join")
     await ana.says('/poll "First?" "in 1 day"')
     await world.passes(days=2)
     await ana.says('/poll "Adopt?"')
     await world.passes(hours=1)
     stays = "P-2 opened before you had this role. There you still represent: ngo."
-    for each in (known, silent):
-        await each.gets("@youth")
-        await each.presses("Yes", on="P-2")
-        assert stays in (await each.says("/join youth")).text
+    for actor in (known, silent):
+        await actor.gets("@youth")
+        await actor.presses("Yes", on="P-2")
+        assert stays in (await actor.says("/join youth")).text
     assert (await early.says("/join youth")).text == "Changed: You represent: youth."
     assert "You represent: youth." in (await early.presses("Yes", on="P-2")).text
     await known.says("/vote P-2 -")
@@ -180,8 +181,8 @@ async def test_a_role_that_was_deleted_is_replaced(world: World) -> None:
     ana = await by_roles(world)
     nia, ned, yan = world.people("n0", "n1", "yan")
     await ana.says('/poll "Adopt?"')
-    for each in (nia, ned):
-        await each.presses("Yes")
+    for actor in (nia, ned):
+        await actor.presses("Yes")
     await world.sends(world.stage.callers.deletes("@ngo"))
     assert "Changed: you now vote no." in (await nia.presses("No")).text, "she is still a member"
     assert "@ngo is gone. Its 2 members can still vote." in (await ana.says("/inbox")).text
@@ -198,14 +199,14 @@ async def test_a_role_that_was_deleted_is_replaced(world: World) -> None:
 
 async def test_a_facilitator_mentions_everyone_who_can_vote_once_a_day(world: World) -> None:
     ana = await by_roles(world)
-    window = await ana.opens("/poll")
-    assert "Mention everyone who can vote" in plain_form(window, window.reader)
-    assert (await ana.fills(window, question="Adopt?", **{"+secret+advisory+mention": "mention"})).ok
+    form = await ana.opens("/poll")
+    assert "Mention everyone who can vote" in plain_form(form, form.reader)
+    assert (await ana.fills(form, question="Adopt?", **{"+secret+advisory+mention": "mention"})).ok
     assert world.stage.recorder.messages
     assert world.card("Adopt?\n[1]").rings == ("@delegates", "@ngo")
     assert "once a day" in (await ana.says('/poll "Again?" mention:yes')).text
-    window = await ana.opens("/poll")
-    assert "Mention everyone" not in plain_form(window, window.reader)
+    form = await ana.opens("/poll")
+    assert "Mention everyone" not in plain_form(form, form.reader)
     assert "Only facilitators" in (await world.person("d0").says('/poll "Mine?" mention:yes')).text
     await world.passes(days=1)
     assert (await ana.says('/poll "Again?" mention:yes')).ok

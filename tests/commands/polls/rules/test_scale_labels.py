@@ -1,4 +1,4 @@
-"""The words of a scale."""
+"""Custom labels for the gradients of agreement."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from commands.polls.rules.poll_rules import PollRules
 
 
 @given(st.lists(st.text("abcde 18f,-'", min_size=1, max_size=9), min_size=8, max_size=8))
-def test_the_words_of_a_scale_mean_its_steps(labels: list[str]) -> None:
+def test_custom_labels_match_their_steps(labels: list[str]) -> None:
     try:
         check_options(labels, BallotType.ANSWER)
     except BadOptions:
@@ -25,6 +25,6 @@ def test_the_words_of_a_scale_mean_its_steps(labels: list[str]) -> None:
 
 
 @pytest.mark.parametrize("label", ["8", "#8", "step-8", "Step 8"])
-def test_a_word_that_could_mean_another_step_is_refused(label: str) -> None:
+def test_label_resembling_a_step_number_is_rejected(label: str) -> None:
     with pytest.raises(BadOptions):
         check_options([label, *"abcdefg"], BallotType.ANSWER)

@@ -1,4 +1,4 @@
-"""Thresholds, rules, and the count: worked examples from the field, then what must hold for every poll."""
+"""Thresholds and counting: published examples, then properties of every poll."""
 
 from __future__ import annotations
 
@@ -43,18 +43,18 @@ from tests.support.poll_cases import (
 VOTE = PollRules(VotingMethod.VOTE)
 
 
-def needing(threshold: str, method: VotingMethod = VotingMethod.VOTE, **more: Any) -> PollRules:
-    return PollRules(method, Threshold.parse(threshold, method.base), **more)
+def make_rules(threshold: str, method: VotingMethod = VotingMethod.VOTE, **overrides: Any) -> PollRules:
+    return PollRules(method, Threshold.parse(threshold, method.base), **overrides)
 
 
-# ---------------------------------------------------------------- thresholds
+# Thresholds
 
 
 @pytest.mark.parametrize(
-    ("typed", "canonical"),
+    ("text", "canonical"),
     [
         ("majority", ">1/2 of voting"),
-        ("1/2", ">1/2 of voting"),  # a tie loses, unless one asks for it
+        ("1/2", ">1/2 of voting"),  # A tie loses by default.
         ("50%", ">1/2 of voting"),
         ("½", ">1/2 of voting"),
         (">=1/2", ">=1/2 of voting"),
@@ -73,12 +73,12 @@ def needing(threshold: str, method: VotingMethod = VotingMethod.VOTE, **more: An
         (">0", ">0 of voting"),
     ],
 )
-def test_a_threshold_is_read(typed: str, canonical: str) -> None:
-    assert str(Threshold.parse(typed)) == canonical
+def test_threshold_parses_to_canonical_form(text: str, canonical: str) -> None:
+    assert str(Threshold.parse(text)) == canonical
 
 
 @pytest.mark.parametrize(
-    ("typed", "fault"),
+    ("text", "code"),
     [
         ("", FractionFault.SYNTAX),
         ("most", FractionFault.SYNTAX),
@@ -96,36 +96,36 @@ def test_a_threshold_is_read(typed: str, canonical: str) -> None:
         ("1/0", FractionFault.RANGE),
     ],
 )
-def test_what_is_no_threshold_is_refused(typed: str, fault: FractionFault) -> None:
-    with pytest.raises(BadFraction) as refused:
-        Threshold.parse(typed)
-    assert (refused.value.typed, refused.value.fault) == (typed, fault)
+def test_invalid_threshold_is_rejected(text: str, code: FractionFault) -> None:
+    with pytest.raises(BadFraction) as error:
+        Threshold.parse(text)
+    assert (error.value.typed, error.value.fault) == (text, code)
 
 
 @pytest.mark.parametrize(
-    ("typed", "share"),
+    ("text", "share"),
     [("1/3", Fraction(1, 3)), ("50%", Fraction(1, 2)), ("0", Fraction(0)), ("1", Fraction(1))],
 )
-def test_a_quorum_is_read(typed: str, share: Fraction) -> None:
-    assert read_share(typed) == share
+def test_quorum_parses_to_fraction(text: str, share: Fraction) -> None:
+    assert read_share(text) == share
 
 
-@pytest.mark.parametrize("typed", ["3/2", "101%", "7"])
-def test_a_quorum_above_1_is_refused(typed: str) -> None:
-    with pytest.raises(BadFraction) as refused:
-        read_share(typed)
-    assert refused.value.fault is FractionFault.RANGE
+@pytest.mark.parametrize("text", ["3/2", "101%", "7"])
+def test_quorum_above_one_is_rejected(text: str) -> None:
+    with pytest.raises(BadFraction) as error:
+        read_share(text)
+    assert error.value.fault is FractionFault.RANGE
     with pytest.raises(ValueError, match="from 0 to 1"):
         PollRules(VotingMethod.VOTE, quorum=Fraction(3, 2))
 
 
 @given(thresholds(), st.sampled_from(ThresholdBase))
-def test_a_threshold_read_from_its_own_text_is_itself(threshold: Threshold, other: ThresholdBase) -> None:
+def test_threshold_round_trips_through_text(threshold: Threshold, other: ThresholdBase) -> None:
     assert Threshold.parse(str(threshold), other) == threshold
 
 
 @given(thresholds(), st.integers(0, 40), st.integers(0, 40))
-def test_a_threshold_is_exact(threshold: Threshold, votes: int, base: int) -> None:
+def test_threshold_comparison_is_exact(threshold: Threshold, votes: int, base: int) -> None:
     share = Fraction(votes, base) if base else Fraction(-1)
     expected = share > threshold.fraction if threshold.strict else share >= threshold.fraction
     assert threshold.met(votes, base) == expected
@@ -134,32 +134,32 @@ def test_a_threshold_is_exact(threshold: Threshold, votes: int, base: int) -> No
 
 
 @given(thresholds(), thresholds(), st.integers(0, 8), st.integers(0, 8), st.integers(0, 8), st.integers(0, 8))
-def test_a_threshold_that_implies_another_never_lets_pass_what_that_stops(
-    mine: Threshold, theirs: Threshold, yes: int, no: int, abstain: int, silent: int
+def test_meeting_a_threshold_meets_those_it_implies(
+    stricter: Threshold, weaker: Threshold, yes: int, no: int, abstain: int, silent: int
 ) -> None:
     base = {
         ThresholdBase.VOTING: yes + no,
         ThresholdBase.CAST: yes + no + abstain,
         ThresholdBase.ROLL: yes + no + abstain + silent,
     }
-    if mine.implies(theirs) and mine.met(yes, base[mine.of]):
-        assert theirs.met(yes, base[theirs.of])
+    if stricter.implies(weaker) and stricter.met(yes, base[stricter.of]):
+        assert weaker.met(yes, base[weaker.of])
 
 
-# ---------------------------------------------------------------- worked examples
+# Published examples
 
 
 @pytest.mark.parametrize(
     ("threshold", "yes", "no", "abstain", "passed"),
     [
-        ("majority", 501, 499, 0, True),  # Robert's: of 1000 votes 501, not "51 %"
-        ("majority", 500, 500, 0, False),  # a tie loses
-        (">=1/2", 500, 500, 0, True),  # unless the rule says so (W3C Council dismissal)
-        ("majority", 3, 0, 7, True),  # abstentions count for the quorum only
+        ("majority", 501, 499, 0, True),  # Robert's Rules: 501 of 1000, not "51%".
+        ("majority", 500, 500, 0, False),  # A tie loses...
+        (">=1/2", 500, 500, 0, True),  # ...except by rule (W3C Council dismissal).
+        ("majority", 3, 0, 7, True),  # Abstentions count only towards the quorum.
         ("majority", 3, 3, 5, False),
-        ("majority", 0, 0, 5, False),  # a base of 0 is never enough
-        ("majority of cast", 3, 0, 7, False),  # where abstentions are in the base
-        ("2/3", 2, 1, 0, True),  # Robert's two thirds: at least
+        ("majority", 0, 0, 5, False),  # A base of 0 never meets a threshold.
+        ("majority of cast", 3, 0, 7, False),  # Abstentions are part of this base.
+        ("2/3", 2, 1, 0, True),  # Robert's Rules: at least two thirds.
         (">2/3", 2, 1, 0, False),  # WG21: more than twice as many
         (">2/3", 5, 2, 9, True),
         ("3/4", 6, 2, 0, True),  # Debian 3:1
@@ -169,31 +169,33 @@ def test_a_threshold_that_implies_another_never_lets_pass_what_that_stops(
         ("unanimity of cast", 4, 0, 1, False),
     ],
 )
-def test_votes(threshold: str, yes: int, no: int, abstain: int, passed: bool) -> None:
-    assert vote(needing(threshold), yes, no, abstain).passed is passed
+def test_vote_passes_if_threshold_is_met(
+    threshold: str, yes: int, no: int, abstain: int, passed: bool
+) -> None:
+    assert vote(make_rules(threshold), yes, no, abstain).passed is passed
 
 
-def test_85_cast_4_blank_and_10_illegal_need_41() -> None:
-    """Robert's: blanks are out, illegal votes count in the total."""
+def test_majority_excludes_blanks_and_includes_illegal_votes() -> None:
+    """Robert's Rules: of 85 ballots, 4 blanks are excluded and 10 illegal votes are included, so 41 are needed."""
     assert vote(VOTE, yes=41, no=30 + 10, abstain=4).passed
     assert not vote(VOTE, yes=40, no=31 + 10, abstain=4).passed
     assert MAJORITY.needed(81) == 41
 
 
-def test_robert_s_table() -> None:
+def test_roberts_rules_examples() -> None:
     for case in examples("rules")["roberts"]["cases"]:
         if "yes" in case:
-            rules = needing(case.get("rule", "majority"))
+            rules = make_rules(case.get("rule", "majority"))
             assert vote(rules, case["yes"], case["no"], case.get("abstain", 0)).passed is case["passes"]
         else:
             assert MAJORITY.needed(case.get("counted", case.get("votes"))) == case["majority"]
 
 
-def test_debian_s_supermajorities() -> None:
-    """`V(A,D) >= N * V(D,A)`, and strictly more in any case."""
+def test_debian_supermajority_examples() -> None:
+    """An option needs `V(A,D) >= N * V(D,A)`, and a strict majority in any case."""
     for case in examples("rules")["debian_supermajority"]["cases"]:
         n = case["N"]
-        rules = needing(f"{n}/{n + 1}")
+        rules = make_rules(f"{n}/{n + 1}")
         assert vote(rules, case["for_"], case["against"]).passed is case["passes"]
 
 
@@ -209,19 +211,19 @@ def test_debian_s_supermajorities() -> None:
         ("chair_election", None, "60% of roll"),
     ],
 )
-def test_the_thresholds_of_the_gnso_council(motion: str, column: str | None, threshold: str) -> None:
-    """Of all seats of each House: abstention and absence count as not in favour."""
+def test_gnso_council_thresholds(motion: str, column: str | None, threshold: str) -> None:
+    """The base is all the seats of a House, so abstention and absence count as not in favour."""
     published = examples("gnso-council")
     row = next(row for row in published["thresholds"] if row["id"] == motion)
     for house, seats in published["houses"].items():
         needed = (row[column] if column else row)[house]
         assert Threshold.parse(threshold).needed(seats) == needed
-        assert vote(needing(threshold), needed, 0, seats=seats).passed
-        assert not vote(needing(threshold), needed - 1, 0, seats - needed + 1, seats=seats).passed
+        assert vote(make_rules(threshold), needed, 0, seats=seats).passed
+        assert not vote(make_rules(threshold), needed - 1, 0, seats - needed + 1, seats=seats).passed
 
 
-def test_a_published_vote_of_the_gnso_council() -> None:
-    """Red Cross names, 7 May 2017: a majority of each House, and so it passed, 19 of 20 voting."""
+def test_published_gnso_vote_passes() -> None:
+    """Red Cross names, 7 May 2017: carried by a majority of each House, with 19 of 20 voting."""
     published = examples("gnso-council")["votes"][0]
     houses = {house: published[house] for house in ("CPH", "NCPH")}
     rules = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
@@ -233,27 +235,31 @@ def test_a_published_vote_of_the_gnso_council() -> None:
     )
     assert result.passed
     assert (result.overall.voted, result.overall.seats) == (19, 20)
-    shares = [round(100 * line.count(YES) / line.base(ThresholdBase.ROLL), 2) for line in result.lines]
+    shares = [round(100 * row.count(YES) / row.base(ThresholdBase.ROLL), 2) for row in result.lines]
     assert shares == [published["published"][f"{house}_pct"] for house in houses]
 
 
-def test_a_published_vote_of_the_old_council_that_failed() -> None:
-    """IGO dispute resolution, 20 December 2007: weights of one and two, as so many ballots."""
+def test_published_weighted_gnso_vote_fails() -> None:
+    """IGO dispute resolution, 20 December 2007. A vote with a weight of two is counted as two ballots."""
     case = examples("gnso-council")["votes"][1]
     yes, no, abstain = (sum(case[side]) for side in ("yes", "no", "abstain"))
-    result = vote(needing("majority of roll"), yes, no, abstain, seats=case["published"]["total_votes"])
-    found = result.verdict
-    assert (found.case, found.yes, found.needed) == (ResultReason.THRESHOLD, case["published"]["yes"], 14)
+    result = vote(make_rules("majority of roll"), yes, no, abstain, seats=case["published"]["total_votes"])
+    verdict = result.verdict
+    assert (verdict.case, verdict.yes, verdict.needed) == (
+        ResultReason.THRESHOLD,
+        case["published"]["yes"],
+        14,
+    )
 
 
-# ---------------------------------------------------------------- stakeholder groups, and why
+# Stakeholder groups
 
 CONCURRENT = PollRules(
     VotingMethod.VOTE, group_threshold=MAJORITY, group_quorum=Fraction(1, 2), quorum=Fraction(1, 2)
 )
 
 
-def test_every_group_agrees() -> None:
+def test_passes_with_majority_in_every_group() -> None:
     result = tally(
         CONCURRENT,
         (),
@@ -267,47 +273,47 @@ def test_every_group_agrees() -> None:
     assert (result.overall.voted, result.overall.quorum) == (6, 5)
 
 
-def test_one_group_against_it_stops_what_most_people_want() -> None:
+def test_one_opposed_group_defeats_overall_majority() -> None:
     result = tally(
         CONCURRENT, (), roll(government=2, civil=9), counts(government={YES: 1, NO: 1}, civil={YES: 9})
     )
     assert (result.passed, result.verdict.groups) == (False, ("government",))
-    assert [line.enough for line in result.lines] == [False, True]
+    assert [row.enough for row in result.lines] == [False, True]
 
 
-def test_nothing_is_asked_of_a_group_without_anybody_who_can_vote() -> None:
-    """As after the only member of it stepped aside."""
+def test_group_without_voters_is_exempt() -> None:
+    """This happens when a group's only member recuses themselves."""
     assert tally(CONCURRENT, (), roll(government=0, civil=3), counts(civil={YES: 3})).passed
 
 
-def test_who_is_away_is_out_of_the_quorum_and_may_still_vote() -> None:
+def test_absent_members_are_excluded_from_quorum_but_may_vote() -> None:
     half = PollRules(VotingMethod.VOTE, quorum=Fraction(1, 2))
     assert tally(half, (), roll(civil=(10, 4)), counts(civil={YES: 2})).passed
     assert not tally(half, (), roll(civil=(10, 4)), counts(civil={YES: 1})).passed
     assert tally(half, (), roll(civil=(10, 0)), counts(civil={YES: 9})).overall.voted == 9
 
 
-def test_a_group_that_is_away_as_a_whole_is_asked_only_if_it_votes() -> None:
-    away = roll(government=(3, 0), civil=3)
-    assert tally(CONCURRENT, (), away, counts(civil={YES: 3})).passed
-    assert not tally(CONCURRENT, (), away, counts(civil={YES: 3}, government={NO: 1})).passed
+def test_absent_group_is_exempt_unless_it_votes() -> None:
+    voter_roll = roll(government=(3, 0), civil=3)
+    assert tally(CONCURRENT, (), voter_roll, counts(civil={YES: 3})).passed
+    assert not tally(CONCURRENT, (), voter_roll, counts(civil={YES: 3}, government={NO: 1})).passed
     of_roll = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
-    assert tally(of_roll, (), away, counts(civil={YES: 3}, government={YES: 1})).passed
+    assert tally(of_roll, (), voter_roll, counts(civil={YES: 3}, government={YES: 1})).passed
 
 
-def test_nothing_passes_on_silence() -> None:
+def test_basic_methods_fail_without_votes() -> None:
     for method in FIRST:
         result = tally(PollRules(method), OPTIONS, roll(civil=3, government=(2, 0)), [])
         assert (result.passed, result.winners) == (False, ())
         assert result.verdict.case is ResultReason.NOBODY_VOTED
 
 
-# ---------------------------------------------------------------- consent, choice, approval
+# Consent, choice and approval
 
 CONSENT = PollRules(VotingMethod.CONSENT, quorum=Fraction(1, 2))
 
 
-def test_consent_is_that_nobody_objects_and_somebody_agrees() -> None:
+def test_consent_needs_agreement_and_no_objection() -> None:
     civil = roll(civil=4)
     assert tally(CONSENT, (), civil, counts(civil={AGREE: 1, ASIDE: 1})).passed
     assert not tally(CONSENT, (), civil, counts(civil={ASIDE: 2})).passed
@@ -315,31 +321,33 @@ def test_consent_is_that_nobody_objects_and_somebody_agrees() -> None:
     assert not tally(CONSENT, (), civil, counts(civil={AGREE: 1})).passed
 
 
-def test_consent_may_ask_for_agreement_as_well() -> None:
-    rules = needing("1/3 of roll", VotingMethod.CONSENT)
+def test_consent_can_have_a_threshold() -> None:
+    rules = make_rules("1/3 of roll", VotingMethod.CONSENT)
     assert tally(rules, (), roll(civil=6), counts(civil={AGREE: 2, ASIDE: 4})).passed
     assert not tally(rules, (), roll(civil=6), counts(civil={AGREE: 1, ASIDE: 5})).passed
 
 
 @pytest.mark.parametrize(
-    ("threshold", "held", "winners"),
+    ("threshold", "choices", "winners"),
     [
         (None, {"#1": 2, "#2": 3}, ("#2",)),
         (None, {"#1": 3, "#2": 3, "#3": 1}, ()),
         (None, {"#1": 1, ABSTAIN: 9}, ("#1",)),
-        ("majority", {"#1": 2, "#2": 3, "#3": 1}, ()),  # of ballots cast, where nothing else is said
+        ("majority", {"#1": 2, "#2": 3, "#3": 1}, ()),  # The default base is ballots cast.
         ("majority", {"#1": 3, ABSTAIN: 3}, ()),
         ("majority of voting", {"#1": 3, ABSTAIN: 3}, ("#1",)),
         ("1/3", {"#1": 2, "#2": 3, "#3": 1}, ("#2",)),
     ],
 )
-def test_choices(threshold: str | None, held: dict[str, int], winners: tuple[str, ...]) -> None:
-    rules = needing(threshold, VotingMethod.CHOICE) if threshold else PollRules(VotingMethod.CHOICE)
-    result = tally(rules, OPTIONS, roll(all=10), counts(all=held))
+def test_plurality_winner_must_meet_threshold(
+    threshold: str | None, choices: dict[str, int], winners: tuple[str, ...]
+) -> None:
+    rules = make_rules(threshold, VotingMethod.CHOICE) if threshold else PollRules(VotingMethod.CHOICE)
+    result = tally(rules, OPTIONS, roll(all=10), counts(all=choices))
     assert (result.winners, result.passed) == (winners, bool(winners))
 
 
-def test_a_tie_names_all_who_share_the_lead() -> None:
+def test_tie_reports_all_leading_options() -> None:
     result = tally(
         PollRules(VotingMethod.CHOICE), OPTIONS, roll(all=9), counts(all={"#1": 3, "#3": 3, "#2": 1})
     )
@@ -348,99 +356,103 @@ def test_a_tie_names_all_who_share_the_lead() -> None:
     assert abstained.verdict.answers == (("#1", 0), ("#2", 0), ("#3", 0))
 
 
-def test_an_approval_counts_for_each_option_and_for_one_person() -> None:
-    held = {"#1|#2": 2, "#2": 1, "#3": 1, ABSTAIN: 1}
-    result = tally(needing("majority", VotingMethod.APPROVAL), OPTIONS, roll(all=5), counts(all=held))
+def test_approval_ballot_counts_for_each_option_but_as_one_voter() -> None:
+    choices = {"#1|#2": 2, "#2": 1, "#3": 1, ABSTAIN: 1}
+    result = tally(make_rules("majority", VotingMethod.APPROVAL), OPTIONS, roll(all=5), counts(all=choices))
     assert result.winners == ("#2",)
     assert result.overall.counts == (("#1", 2), ("#2", 3), ("#3", 1), (ABSTAIN, 1))
     assert result.overall.voted == 5
 
 
 @pytest.mark.parametrize(
-    ("row", "wrong"),
+    ("row", "message"),
     [
         (BallotCount("martians", YES, 1), "not on the roll"),
         (BallotCount("civil", YES, 4), "more votes than seats"),
     ],
 )
-def test_votes_that_do_not_fit_the_roll_are_a_fault_of_ours(row: BallotCount, wrong: str) -> None:
-    with pytest.raises(ValueError, match=wrong):
+def test_ballots_that_do_not_match_roll_raise_error(row: BallotCount, message: str) -> None:
+    with pytest.raises(ValueError, match=message):
         tally(VOTE, (), roll(civil=3), [row])
 
 
-# ---------------------------------------------------------------- what holds for every poll
+# Properties of every poll
 
 
 @given(rules_of(VotingMethod.VOTE, VotingMethod.CONSENT), rolls(), st.data())
-def test_the_count_agrees_with_counting_by_hand(
-    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
+def test_result_matches_hand_count(
+    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    ballots = data.draw(ballots_on(rules.method, on))
-    result = tally(rules, (), on, rows(ballots))
-    assert result.passed is passes(rules, on, ballots)
+    ballots = data.draw(ballots_on(rules.method, voter_roll))
+    result = tally(rules, (), voter_roll, rows(ballots))
+    assert result.passed is passes(rules, voter_roll, ballots)
 
 
 @given(rules_of(), rolls(), st.data())
-def test_neither_the_order_of_rows_nor_how_ballots_are_spread_over_them_matters(
-    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
+def test_result_is_independent_of_ballot_order_and_grouping(
+    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    ballots = data.draw(ballots_on(rules.method, on))
+    ballots = data.draw(ballots_on(rules.method, voter_roll))
     one_by_one = [BallotCount(stakeholder, choice, 1) for (stakeholder, _), choice in ballots.items()]
     shuffled = data.draw(
-        st.permutations([*one_by_one, *(BallotCount(size.stakeholder, "#1", 0) for size in on)])
+        st.permutations([*one_by_one, *(BallotCount(size.stakeholder, "#1", 0) for size in voter_roll)])
     )
     if rules.method in (VotingMethod.VOTE, VotingMethod.CONSENT):
         shuffled = [row for row in shuffled if row.ballots]
-    assert tally(rules, OPTIONS, on, shuffled) == tally(rules, OPTIONS, on, rows(ballots))
+    assert tally(rules, OPTIONS, voter_roll, shuffled) == tally(rules, OPTIONS, voter_roll, rows(ballots))
 
 
 @given(rules_of(), rolls(), st.data())
-def test_changing_a_ballot_equals_having_cast_only_the_last(
-    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
+def test_only_latest_ballot_counts(
+    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    first, last = (data.draw(ballots_on(rules.method, on)) for _ in range(2))
+    first, last = (data.draw(ballots_on(rules.method, voter_roll)) for _ in range(2))
     cast = data.draw(st.permutations(list(first.items()))) + data.draw(st.permutations(list(last.items())))
-    newest = dict(cast)  # one ballot a person: the newest counts
+    newest = dict(cast)  # Only each voter's latest ballot counts.
     only_last = {seat: choice for seat, choice in first.items() if seat not in last} | last
-    assert tally(rules, OPTIONS, on, rows(newest)) == tally(rules, OPTIONS, on, rows(only_last))
+    assert tally(rules, OPTIONS, voter_roll, rows(newest)) == tally(
+        rules, OPTIONS, voter_roll, rows(only_last)
+    )
 
 
 @given(rules_of(VotingMethod.VOTE, VotingMethod.CONSENT), rolls(), st.data())
-def test_one_more_in_favour_never_stops_it(
-    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
+def test_additional_vote_in_favor_never_defeats_motion(
+    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    ballots = data.draw(ballots_on(rules.method, on))
-    seats = [(size.stakeholder, seat) for size in on for seat in range(size.seats)]
+    ballots = data.draw(ballots_on(rules.method, voter_roll))
+    seats = [(size.stakeholder, seat) for size in voter_roll for seat in range(size.seats)]
     assume(seats)
-    before = tally(rules, (), on, rows(ballots))
+    before = tally(rules, (), voter_roll, rows(ballots))
     ballots[data.draw(st.sampled_from(seats))] = YES if rules.method is VotingMethod.VOTE else AGREE
-    assert tally(rules, (), on, rows(ballots)).passed or not before.passed
+    assert tally(rules, (), voter_roll, rows(ballots)).passed or not before.passed
 
 
 @given(rules_of(), rolls(), st.data())
-def test_lines_add_up(rules: PollRules, on: Sequence[RollSize], data: st.DataObject) -> None:
-    result = tally(rules, OPTIONS, on, rows(data.draw(ballots_on(rules.method, on))))
+def test_group_rows_add_up_to_overall_row(
+    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
+) -> None:
+    result = tally(rules, OPTIONS, voter_roll, rows(data.draw(ballots_on(rules.method, voter_roll))))
     total = result.overall
-    assert total.voted == sum(line.voted for line in result.lines)
+    assert total.voted == sum(row.voted for row in result.lines)
     for choice, ballots in total.counts:
-        assert ballots == sum(line.count(choice) for line in result.lines)
-    assert [line.stakeholder for line in result.lines] == [size.stakeholder for size in on]
+        assert ballots == sum(row.count(choice) for row in result.lines)
+    assert [row.stakeholder for row in result.lines] == [size.stakeholder for size in voter_roll]
     assert len(result.winners) == (1 if result.passed and rules.method.has_options else 0)
 
 
-# ---------------------------------------------------------------- snapshots and charters
+# Stored rules and charters
 
 
 @given(rules_of())
-def test_rules_survive_their_snapshot(rules: PollRules) -> None:
+def test_rules_round_trip_through_json(rules: PollRules) -> None:
     snapshot = rules.to_json()
     assert PollRules.from_json(snapshot) == rules
     assert all(type(value) in (str, int) for value in snapshot.values())
     assert PollRules.from_json(snapshot).to_json() == snapshot
 
 
-def test_a_snapshot_is_readable() -> None:
-    rules = needing("2/3 of cast", quorum=Fraction(1, 3), group_threshold=MAJORITY)
+def test_rules_serialize_to_readable_json() -> None:
+    rules = make_rules("2/3 of cast", quorum=Fraction(1, 3), group_threshold=MAJORITY)
     assert rules.to_json() == {
         "method": "vote",
         "threshold": ">=2/3 of cast",
@@ -460,23 +472,23 @@ def test_a_snapshot_is_readable() -> None:
         {"method": "vote", "groups": True},
         {"method": "vote", "groups": -1},
         {"method": "vote", "threshold": "most"},
-        {"method": "vote", "veto": "government"},  # from a newer version
+        {"method": "vote", "veto": "government"},  # A rule from a newer version.
     ],
 )
-def test_rules_that_are_not_understood_are_never_guessed_at(snapshot: dict[str, object]) -> None:
+def test_invalid_stored_rules_are_rejected(snapshot: dict[str, object]) -> None:
     with pytest.raises(ValueError):
         PollRules.from_json(snapshot)
 
 
-def test_a_vote_has_a_threshold_and_the_other_methods_need_none() -> None:
+def test_vote_defaults_to_majority_and_choice_to_no_threshold() -> None:
     assert PollRules(VotingMethod.VOTE) == PollRules(VotingMethod.VOTE, MAJORITY)
     assert PollRules(VotingMethod.CHOICE).threshold is None
 
 
-def test_a_poll_may_tighten_its_charter_never_loosen_it() -> None:
-    charter = needing("2/3", quorum=Fraction(1, 3), group_quorum=Fraction(1, 4))
+def test_rules_weaker_than_charter_are_listed() -> None:
+    charter = make_rules("2/3", quorum=Fraction(1, 3), group_quorum=Fraction(1, 4))
     assert loosened(charter, charter) == ()
-    stricter = needing("2/3 of roll", quorum=Fraction(1, 2), group_quorum=Fraction(1, 3))
+    stricter = make_rules("2/3 of roll", quorum=Fraction(1, 2), group_quorum=Fraction(1, 3))
     assert loosened(stricter, charter) == ()
     assert loosened(charter, stricter) == ("threshold", "quorum", "group_quorum")
     assert loosened(PollRules(VotingMethod.CONSENT), charter) == ("method",)
@@ -486,10 +498,13 @@ def test_a_poll_may_tighten_its_charter_never_loosen_it() -> None:
 
 
 @given(rules_of(VotingMethod.VOTE), rules_of(VotingMethod.VOTE), rolls(), st.data())
-def test_what_passes_under_tightened_rules_passes_under_the_charter(
-    rules: PollRules, charter: PollRules, on: Sequence[RollSize], data: st.DataObject
+def test_passing_under_stricter_rules_implies_passing_under_charter(
+    rules: PollRules, charter: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
     rules = replace(rules, **{field: getattr(charter, field) for field in loosened(rules, charter)})
     assert loosened(rules, charter) == ()
-    ballots = data.draw(ballots_on(rules.method, on))
-    assert tally(charter, (), on, rows(ballots)).passed or not tally(rules, (), on, rows(ballots)).passed
+    ballots = data.draw(ballots_on(rules.method, voter_roll))
+    assert (
+        tally(charter, (), voter_roll, rows(ballots)).passed
+        or not tally(rules, (), voter_roll, rows(ballots)).passed
+    )

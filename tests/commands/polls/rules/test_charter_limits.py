@@ -1,4 +1,4 @@
-"""What charters ask besides a threshold: tables of decisive ballots, and properties."""
+"""Charter rules other than the threshold: vote limits, stakeholder balance and affiliation caps."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import counts, examples, roll, vote
 
 
-def rules_in(preset: str) -> PollRules:
-    """The rules of the usual poll under a charter."""
+def load_preset_rules(preset: str) -> PollRules:
+    """Return the rules of a preset's default voting method."""
     terms = presets()[preset].terms
     return PollRules.from_json(terms.ruled(terms.methods[0]))
 
 
-def consents(rules: PollRules, size: int, agree: int, against: int = 0) -> PollResult:
+def count_consent(rules: PollRules, size: int, agree: int, against: int = 0) -> PollResult:
     return tally(rules, (), roll(all=size), counts(all={AGREE: agree, OBJECT: against}))
 
 
-# Single limits
+# Vote limits
 
 
-def test_apache_s_table() -> None:
+def test_apache_presets_match_published_cases() -> None:
     for case in examples("rules")["apache"]["cases"]:
         plus = case.get("plus", case.get("binding_plus"))
         minus = case.get("minus", case.get("binding_minus"))
@@ -44,11 +44,11 @@ def test_apache_s_table() -> None:
             case "procedural":
                 result = vote(PollRules(VotingMethod.VOTE), plus, minus)
             case "release":
-                result = vote(rules_in("apache-release"), plus, minus, seats=20)
+                result = vote(load_preset_rules("apache-release"), plus, minus, seats=20)
             case "code":
-                result = consents(rules_in("apache-code-change"), 20, plus, minus)
+                result = count_consent(load_preset_rules("apache-code-change"), 20, plus, minus)
             case "code_lazy":
-                result = consents(rules_in("apache-lazy-consensus"), 20, plus, minus)
+                result = count_consent(load_preset_rules("apache-lazy-consensus"), 20, plus, minus)
             case unknown:
                 raise AssertionError(unknown)
         assert result.passed is case["passes"], case
@@ -58,19 +58,18 @@ def test_apache_s_table() -> None:
     ("yes", "no", "passed"),
     [(24, 8, True), (23, 9, False), (3, 1, True), (2, 1, False), (61, 10, True), (53, 26, False)],
 )
-def test_at_most_a_quarter_against(yes: int, no: int, passed: bool) -> None:
+def test_iso_preset_allows_at_most_a_quarter_against(yes: int, no: int, passed: bool) -> None:
     """24 of 32 was 75 %; 10 of 71 was 14 % (ISO/IEC DIS 29500, 2008)."""
-    result = vote(rules_in("iso-ballot"), yes, no, abstain=5)
+    result = vote(load_preset_rules("iso-ballot"), yes, no, abstain=5)
     assert result.passed is passed
 
 
-def test_the_fewest_in_favour_are_named() -> None:
-    found = vote(PollRules(VotingMethod.VOTE, least=4), 3, 2, seats=20).verdict
-    assert (found.case, found.needed) == (ResultReason.THRESHOLD, 4)
+def test_verdict_reports_minimum_votes_in_favor() -> None:
+    verdict = vote(PollRules(VotingMethod.VOTE, least=4), 3, 2, seats=20).verdict
+    assert (verdict.case, verdict.needed) == (ResultReason.THRESHOLD, 4)
 
 
-def test_debian_s_majority_ratios() -> None:
-    """So many prefer the option to the default one, and so many the default one to it; the quorum is met."""
+def test_debian_ratios_match_published_cases() -> None:
     for case in examples("rules")["debian_supermajority"]["cases"]:
         rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(case["N"]))
         ballots = counts(all={"#1>#2": case["for_"], "#2>#1": case["against"]})
@@ -80,78 +79,78 @@ def test_debian_s_majority_ratios() -> None:
         assert PollRules.from_json(rules.to_json()) == rules
 
 
-def test_a_ratio_needs_a_default_option() -> None:
+def test_invalid_supermajority_ratio_is_rejected() -> None:
     with pytest.raises(ValueError, match="default option"):
         PollRules(VotingMethod.RANKED, ratio=Fraction(3))
     with pytest.raises(ValueError, match="at least 1:1"):
         PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(1, 2))
 
 
-# Balanced between stakeholder groups
+# Balance between stakeholder groups
 
 GROUPS = roll(government=6, private=6, civil=6, technical=2)
-BALANCED = rules_in("balanced")
+BALANCED = load_preset_rules("balanced")
 
 
-def balanced(on: tuple[RollSize, ...] = GROUPS, **groups: tuple[int, int, int]) -> PollResult:
-    """The result when so many of each stakeholder group say yes and no, and abstain."""
-    sides = {name: dict(zip((YES, NO, ABSTAIN), held, strict=True)) for name, held in groups.items()}
-    return tally(BALANCED, (), on, counts(**sides))
+def count_balanced(voter_roll: tuple[RollSize, ...] = GROUPS, **groups: tuple[int, int, int]) -> PollResult:
+    """Count a poll from the (yes, no, abstain) votes of each stakeholder group."""
+    sides = {name: dict(zip((YES, NO, ABSTAIN), votes, strict=True)) for name, votes in groups.items()}
+    return tally(BALANCED, (), voter_roll, counts(**sides))
 
 
 def test_each_stakeholder_group_that_votes_needs_a_majority() -> None:
-    assert balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(6, 0, 0)).passed
-    stopped = balanced(government=(6, 0, 0), private=(1, 1, 0), civil=(6, 0, 0))
+    assert count_balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(6, 0, 0)).passed
+    stopped = count_balanced(government=(6, 0, 0), private=(1, 1, 0), civil=(6, 0, 0))
     assert (stopped.passed, stopped.verdict.groups) == (False, ("private",))
 
 
-def test_who_takes_no_side_stops_nothing() -> None:
-    result = balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(0, 0, 4))
+def test_abstaining_group_does_not_block() -> None:
+    result = count_balanced(government=(2, 1, 0), private=(1, 0, 0), civil=(0, 0, 4))
     assert result.passed
     assert [line.enough for line in result.lines] == [True, True, None, None]
 
 
-def test_three_stakeholder_groups_vote_or_all_that_can() -> None:
+def test_three_stakeholder_groups_must_vote_if_available() -> None:
     two: dict[str, tuple[int, int, int]] = {"government": (6, 0, 0), "private": (6, 0, 0)}
-    found = balanced(GROUPS, **two).verdict
-    assert (found.case, found.voted_groups, found.needed) == (ResultReason.TOO_FEW_GROUPS, 2, 3)
-    assert balanced(roll(government=6, private=6, civil=0), **two).passed
-    assert balanced(
+    verdict = count_balanced(GROUPS, **two).verdict
+    assert (verdict.case, verdict.voted_groups, verdict.needed) == (ResultReason.TOO_FEW_GROUPS, 2, 3)
+    assert count_balanced(roll(government=6, private=6, civil=0), **two).passed
+    assert count_balanced(
         roll(government=6, private=6, civil=(4, 0)), **two
-    ).passed  # Nobody waits for who is away.
-    assert not balanced(roll(government=6, private=6, civil=1), **two).passed
+    ).passed  # An absent group is not required to vote.
+    assert not count_balanced(roll(government=6, private=6, civil=1), **two).passed
 
 
-def test_who_sits_for_none_is_no_stakeholder_group() -> None:
-    on = (*roll(government=6, private=6, civil=6), RollSize("", 5, 5))
+def test_unaffiliated_voters_do_not_count_as_a_group() -> None:
+    voter_roll = (*roll(government=6, private=6, civil=6), RollSize("", 5, 5))
     rows = [*counts(government={YES: 1}, private={YES: 1}), BallotCount("", YES, 5)]
-    assert tally(BALANCED, (), on, rows).verdict.case is ResultReason.TOO_FEW_GROUPS
+    assert tally(BALANCED, (), voter_roll, rows).verdict.case is ResultReason.TOO_FEW_GROUPS
 
 
-# Caps
+# Affiliation caps
 
 
 @pytest.mark.parametrize(
-    ("ballots", "cap", "kept"),
+    ("ballots", "cap", "counted"),
     [
         ({YES: 5}, 2, {YES: 2}),
         ({YES: 1, NO: 1}, 2, {YES: 1, NO: 1}),
         ({YES: 2, NO: 1}, 2, {YES: 1, NO: 1}),
-        ({YES: 3, NO: 1}, 2, {YES: 1}),  # level for the second
+        ({YES: 3, NO: 1}, 2, {YES: 1}),  # A tie for the second vote.
         ({YES: 4, NO: 1}, 2, {YES: 2}),
         ({YES: 2, NO: 1}, 1, {YES: 1}),
         ({YES: 2, NO: 2}, 1, {}),
         ({"a": 1, "b": 1, "c": 1}, 2, {}),
-        ({"a": 9, "b": 1}, 5, {"a": 4}),  # 9/9 and 1/1 are level
+        ({"a": 9, "b": 1}, 5, {"a": 4}),  # 9/9 ties with 1/1.
     ],
 )
-def test_the_ballots_that_count_are_shared_out(
-    ballots: Mapping[str, int], cap: int, kept: Mapping[str, int]
+def test_capped_votes_are_apportioned_by_sainte_lague(
+    ballots: Mapping[str, int], cap: int, counted: Mapping[str, int]
 ) -> None:
-    assert shared_out(ballots, cap) == kept
+    assert shared_out(ballots, cap) == counted
 
 
-def test_of_five_ballots_of_one_affiliation_two_count() -> None:
+def test_cap_limits_votes_of_one_affiliation() -> None:
     rules = PollRules(VotingMethod.VOTE, cap=2)
     rows = [BallotCount("all", YES, 5, "tea ltd"), BallotCount("all", NO, 3)]
     result = tally(rules, (), roll(all=10), rows)
@@ -160,8 +159,7 @@ def test_of_five_ballots_of_one_affiliation_two_count() -> None:
     assert (result.overall.voted, result.overall.uncounted) == (8, 3)
 
 
-def test_each_stakeholder_group_counts_for_itself() -> None:
-    """In the whole two ballots of the affiliation count; in each stakeholder group those that are its own."""
+def test_cap_applies_separately_in_each_stakeholder_group() -> None:
     rules = PollRules(VotingMethod.VOTE, cap=2)
     rows = [BallotCount("government", YES, 2, "tea ltd"), BallotCount("civil", YES, 2, "tea ltd")]
     result = tally(rules, (), roll(government=2, civil=2), rows)
@@ -169,17 +167,17 @@ def test_each_stakeholder_group_counts_for_itself() -> None:
     assert [line.count(YES) for line in result.lines] == [2, 2]
 
 
-def test_who_took_part_took_part_though_the_ballot_does_not_count() -> None:
+def test_votes_above_cap_count_towards_quorum() -> None:
     rules = PollRules(VotingMethod.VOTE, cap=1, quorum=Fraction(1, 2))
     rows = [BallotCount("all", YES, 5, "tea ltd")]
     assert tally(rules, (), roll(all=10), rows).passed
 
 
-# What may be tightened
+# Stricter rules than the charter
 
 
 @pytest.mark.parametrize(
-    ("name", "tighter", "looser"),
+    ("name", "stricter", "weaker"),
     [
         ("least", 4, 2),
         ("most_against", Fraction(1, 5), Fraction(1, 2)),
@@ -189,15 +187,15 @@ def test_who_took_part_took_part_though_the_ballot_does_not_count() -> None:
         ("group_threshold", Threshold.parse("2/3"), None),
     ],
 )
-def test_a_poll_may_ask_for_more(name: str, tighter: object, looser: object) -> None:
+def test_poll_may_be_stricter_than_charter(name: str, stricter: object, weaker: object) -> None:
     charter = replace(BALANCED, least=3, most_against=Fraction(1, 4), cap=2)
-    assert loosened(replace(charter, **{name: tighter}), charter) == ()  # type: ignore[arg-type]
-    assert loosened(replace(charter, **{name: looser}), charter) == (name,)  # type: ignore[arg-type]
+    assert loosened(replace(charter, **{name: stricter}), charter) == ()  # type: ignore[arg-type]
+    assert loosened(replace(charter, **{name: weaker}), charter) == (name,)  # type: ignore[arg-type]
 
 
 # Properties
 
-people = st.lists(
+ballot_lists = st.lists(
     st.tuples(
         st.sampled_from(("government", "private", "civil", "technical")),
         st.sampled_from((YES, NO, ABSTAIN)),
@@ -205,11 +203,11 @@ people = st.lists(
     ),
     max_size=20,
 )
-FULL = roll(government=20, private=20, civil=20, technical=20)
+FULL_ROLL = roll(government=20, private=20, civil=20, technical=20)
 
 
-@given(people, st.randoms(use_true_random=False), st.integers(0, 3))
-def test_the_order_and_bundling_of_ballots_make_no_difference(
+@given(ballot_lists, st.randoms(use_true_random=False), st.integers(0, 3))
+def test_capped_result_is_independent_of_ballot_order_and_grouping(
     ballots: list[tuple[str, str, str]], order: object, cap: int
 ) -> None:
     rules = replace(BALANCED, cap=cap)
@@ -219,13 +217,11 @@ def test_the_order_and_bundling_of_ballots_make_no_difference(
         BallotCount(stakeholder, choice, 1, affiliation) for stakeholder, choice, affiliation in shuffled
     ]
     bundled = [BallotCount(*row[:2], number, row[2]) for row, number in Counter(ballots).items()]
-    assert tally(rules, (), FULL, single) == tally(rules, (), FULL, bundled)
+    assert tally(rules, (), FULL_ROLL, single) == tally(rules, (), FULL_ROLL, bundled)
 
 
 @given(st.dictionaries(st.sampled_from("xyz"), st.integers(0, 8)), st.sampled_from("xyz"), st.integers(1, 5))
-def test_one_more_ballot_never_takes_one_from_its_choice_nor_gives_one_to_another(
-    ballots: dict[str, int], choice: str, cap: int
-) -> None:
+def test_apportionment_is_monotonic(ballots: dict[str, int], choice: str, cap: int) -> None:
     before = shared_out(ballots, cap)
     after = shared_out({**ballots, choice: ballots.get(choice, 0) + 1}, cap)
     assert after.total() <= cap
